@@ -1,5 +1,6 @@
-// Reads a JSON report of Vitest. It prints "PASSED FAILED SKIPPED WITHOUT_TOOL", and lists skipped tests and the slowest
-// files on stderr. It appends the failures to the file that is its second argument. A test file that did not load is one.
+// Reads a JSON report of Vitest. It prints "PASSED FAILED SKIPPED WITHOUT_TOOL", and lists skipped
+// tests and the slowest files on stderr. It appends the failures to the file that is its second
+// argument. A test file that did not load is one.
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { relative } from 'node:path';
 
@@ -33,7 +34,10 @@ console.log(
   skips.filter(({ name }) => name !== skipsForOtherReason).length,
 );
 
-/** The failed tests of a file, each with the start of its message, or else the error of the file itself. */
+/**
+ * The failed tests of a file, each with the start of its message, or else the error of the file
+ * itself.
+ */
 function failuresOf({ status, message = '', assertionResults }) {
   const failed = assertionResults
     .filter((test) => test.status === 'failed')

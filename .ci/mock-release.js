@@ -1,4 +1,5 @@
-// Publishes this clone to a mock registry on loopback, and compares what arrives with the packed file.
+// Publishes this clone to a mock registry on loopback, and compares what arrives with the packed
+// file.
 //
 //   node .ci/mock-release.js TARBALL
 import assert from 'node:assert/strict';

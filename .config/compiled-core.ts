@@ -1,6 +1,7 @@
 /*
- * Lets the tests load the checker as native modules. Vitest's module runner turns each use of an import into the call
- * of a getter, which slows a search down, and it takes longer to transform 400 modules than the build does.
+ * Lets the tests load the checker as native modules. Vitest's module runner turns each use of an
+ * import into the call of a getter, which slows a search down, and it takes longer to transform 400
+ * modules than the build does.
  */
 import { execFileSync } from 'node:child_process';
 import { join, relative, sep } from 'node:path';
@@ -35,7 +36,10 @@ export function useCompiledCore(): Plugin {
   };
 }
 
-/** Vitest calls this before the first test of a project. The build has its own process, where no import leads to the old core. */
+/**
+ * Vitest calls this before the first test of a project. The build has its own process, where no
+ * import leads to the old core.
+ */
 export function setup({ name }: TestProject): void {
   // The quick tests run nothing from dist/.
   const parts = name === 'quick' ? [] : ['code', 'specs', 'commonjs'];

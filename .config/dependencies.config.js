@@ -56,7 +56,10 @@ const excluded = {
   any: [],
 };
 
-/** The parts of tests that tune a search, or call the code of the build, the lab or the help. Like tests themselves, they may import anything. */
+/**
+ * The parts of tests that tune a search, or call the code of the build, the lab or the help. Like
+ * tests themselves, they may import anything.
+ */
 const testParts =
   '^model-tests/(support/without-zones|saved-formats/stretch-runs|searches/zones/(comparison|(liveness|random)-(comparison|protocols))|honest-verdicts/(doubts/surfaces|no-false-pass/.*-rows)|interfaces/cli/support/built|support/(every-lesson|lab-browser|openings|results|survival|task-solutions)|searches/(symbolic/(comparison|random-liveness)|turns/turns-comparison)|compared-with/naive-checker/featured-protocols)\\.ts$';
 

@@ -1,4 +1,7 @@
-/** The tree of `src/`. `.config/dependencies.config.js` forbids every import that it doesn't allow, also of types. */
+/**
+ * The tree of `src/`. `.config/dependencies.config.js` forbids every import that it doesn't allow,
+ * also of types.
+ */
 
 /** The packages and `node:` modules that the files of a layer may import. */
 export type Packages =
@@ -11,11 +14,19 @@ export interface Layer {
   readonly job: string;
   /** By default, those of the parent folder. */
   readonly packages?: Packages;
-  /** Whether it may use Node or the DOM. The other layers run anywhere, so they never import such a layer. */
+  /**
+   * Whether it may use Node or the DOM. The other layers run anywhere, so they never import such a
+   * layer.
+   */
   readonly needsHost?: true;
-  /** Whether it stands beside its neighbors. Two such layers of one list never import each other. */
+  /**
+   * Whether it stands beside its neighbors. Two such layers of one list never import each other.
+   */
   readonly isApart?: true;
-  /** The only layers that it may import, by the start of their paths, if these are fewer than all before it. */
+  /**
+   * The only layers that it may import, by the start of their paths, if these are fewer than all
+   * before it.
+   */
   readonly importsOnly?: readonly string[];
   readonly parts?: readonly Layer[];
 }
@@ -184,13 +195,16 @@ export const portableFiles = leaves
   .join('|');
 
 /**
- * Packages restricted to a few folders. Charts are laid out only where their layouts are written to files;
- * a page in a browser receives coordinates.
+ * Packages restricted to a few folders. Charts are laid out only where their layouts are written to
+ * files; a page in a browser receives coordinates.
  */
 export const packagesOfFew: Readonly<Record<string, readonly string[]>> = {
   acorn: ['src/engine/functions/function-source.ts', 'src/cli/'],
   elkjs: ['src/cli/', 'src/docgen/', 'model-tests/'],
 };
 
-/** The folders of the lab. Each imports only from those before it. The files next to them start the page. */
+/**
+ * The folders of the lab. Each imports only from those before it. The files next to them start the
+ * page.
+ */
 export const labFolders = ['session', 'state', 'commands', 'views'] as const;

@@ -71,7 +71,10 @@ function arrayLiteralIn(node) {
   return node?.type === 'ArrayExpression' ? node : undefined;
 }
 
-/** The fix that writes one statement for each value. Undefined if that would lose a type, a default or a comment. */
+/**
+ * The fix that writes one statement for each value. Undefined if that would lose a type, a default
+ * or a comment.
+ */
 function splitFix({ id, init, parent }, sourceCode) {
   const isExported = parent.parent.type === 'ExportNamedDeclaration';
   const statement = isExported ? parent.parent : parent;

@@ -1,4 +1,5 @@
-// Oxlint matches a file outside this folder by its absolute path, so each pattern begins with two stars.
+// Oxlint matches a file outside this folder by its absolute path, so each pattern begins with two
+// stars.
 import { builtinModules } from 'node:module';
 
 const tests = ['**/*.{test,test-d,fixture}.ts', '**/model-tests/**'];
@@ -8,7 +9,10 @@ const core = [
 ];
 const withHost = ['**/src/base/{package-files,portable,embedded-scripts}.ts'];
 
-/** The core files that name `Date` or `Math.random`: in order to forbid them, or to convert a given time. */
+/**
+ * The core files that name `Date` or `Math.random`: in order to forbid them, or to convert a given
+ * time.
+ */
 const clockGuards = [
   '**/src/base/global-wrappers.ts',
   '**/src/protocol/{without-clock,clock-time,stored-times}.ts',
@@ -148,7 +152,10 @@ const purity = {
 
 const explained = 'report/ only words a finished result. Compute this in check/explain.ts.';
 
-/** The functions of other layers that `report/` may call. They read plain data, and never run a model. */
+/**
+ * The functions of other layers that `report/` may call. They read plain data, and never run a
+ * model.
+ */
 const pureHelpers = [
   ...['answerText', 'driftText', 'eventText', 'fullLabelOf', 'heardText', 'partitionText'],
   ...[
@@ -223,7 +230,8 @@ export default {
       files: clockGuards,
       rules: { 'no-restricted-globals': 'off', 'no-restricted-properties': 'off' },
     },
-    // AssemblyScript has no objects without a garbage collector, and calls between its loops cost time.
+    // AssemblyScript has no objects without a garbage collector, and calls between its loops cost
+    // time.
     {
       files: ['**/src/engine/explore/kernel/{arrange,cycles,expand,rounds,state,table,tests}.ts'],
       rules: { 'max-depth': 'off', 'max-params': 'off' },
@@ -249,7 +257,8 @@ export default {
       files: ['**/model-tests/{model-based,user-code/conformance}/**'],
       rules: { 'typescript/no-unsafe-argument': 'off' },
     },
-    // These tests are written as users without types would write them, and many have a typo on purpose.
+    // These tests are written as users without types would write them, and many have a typo on
+    // purpose.
     {
       files: [
         '**/model-tests/honest-verdicts/{hidden-effects,impossible-keys}.test.ts',

@@ -19,13 +19,19 @@ const entries = [
 /** The modules that the tests of the command line call, so as not to start a process each time. */
 const testedModules = ['cli/command-line', 'cli/failure', 'cli/progress', 'cli/v8-flags'];
 
-/** What every check loads. Node needs most of a millisecond to find and link a module, so these become two files. */
+/**
+ * What every check loads. Node needs most of a millisecond to find and link a module, so these
+ * become two files.
+ */
 const checkModules = ['cli/commands/check', 'api/for-specs'];
 
 /** What loads before a command has chosen its XState, or must not be in the files of a check. */
 const earlyModules = ['cli/main', 'cli/start', 'cli/help', 'cli/terminal', 'base/package-files'];
 
-/** The packages that are tiny, or of which Faultline needs only a small part. The others are installed with it. */
+/**
+ * The packages that are tiny, or of which Faultline needs only a small part. The others are
+ * installed with it.
+ */
 const bundledPackages = /^(?:zod|@lezer|get-east-asian-width|strip-json-comments)(?:\/|$)/;
 
 const sourceFile = (name: string) => join(packageFolder, 'src', `${name}.ts`);
@@ -43,8 +49,8 @@ const shared = {
   external: isPackage,
   transform: { target: 'node26' },
   experimental: { attachDebugInfo: 'none' },
-  // Node's CommonJS has no `import.meta.resolve`, and the code does without. Import cycles inside zod keep the bundler
-  // from merging some chunks.
+  // Node's CommonJS has no `import.meta.resolve`, and the code does without. Import cycles inside
+  // zod keep the bundler from merging some chunks.
   checks: {
     emptyImportMeta: false,
     pluginTimings: false,
@@ -67,7 +73,8 @@ const specOutput = {
   // Charts show the names of functions, which a joined file would number.
   preserveModules: true,
   preserveModulesRoot: packageFolder,
-  // The files that users copy import the package by its name. In the package, they load only its small part.
+  // The files that users copy import the package by its name. In the package, they load only its
+  // small part.
   paths: { faultline: '#faultline' },
 };
 
@@ -136,7 +143,10 @@ export function separateModules(files: readonly string[], dir: string): BuildOpt
   };
 }
 
-/** The XState that `src/cli/load/own-xstate.ts` loads. Its package has five builds, and this is one of them. */
+/**
+ * The XState that `src/cli/load/own-xstate.ts` loads. Its package has five builds, and this is one
+ * of them.
+ */
 function oldestXStateBundle(): BuildOptions {
   const folder = join(packageFolder, 'node_modules/xstate-oldest/dist');
   const names = readdirSync(folder).flatMap(
@@ -179,7 +189,9 @@ function isPlaced(file: string): boolean {
   return file === sourceFile('base/package-files');
 }
 
-/** Keeps the file of a module that finds the others, or that the command's stack traces must name. */
+/**
+ * Keeps the file of a module that finds the others, or that the command's stack traces must name.
+ */
 function chooseOwnFile(file: string): string | undefined {
   return isPlaced(file) || watchingModules.test(file) ? outputName(file) : undefined;
 }
@@ -207,7 +219,10 @@ function findJoined(context: ChunkingContext): ReadonlySet<string> {
   return new Set(loaded.filter((file) => !apart.has(file)));
 }
 
-/** Puts the compiled kernel, and the scripts for threads and pages, into the modules that stand for them. */
+/**
+ * Puts the compiled kernel, and the scripts for threads and pages, into the modules that stand for
+ * them.
+ */
 function embedCode(): Plugin {
   return {
     name: 'embed code',
@@ -286,7 +301,10 @@ function writeLicenses(): Plugin {
   };
 }
 
-/** Leaves the `require` calls of the CommonJS entry as they are, so that XState loads only with the one that needs it. */
+/**
+ * Leaves the `require` calls of the CommonJS entry as they are, so that XState loads only with the
+ * one that needs it.
+ */
 function requireLazily(): Plugin {
   return {
     name: 'require lazily',
@@ -297,7 +315,10 @@ function requireLazily(): Plugin {
   };
 }
 
-/** Shortens the second copy of the library. Names stay for stack traces, and lines stay short, because Node prints the line that throws. */
+/**
+ * Shortens the second copy of the library. Names stay for stack traces, and lines stay short,
+ * because Node prints the line that throws.
+ */
 function compact(): Plugin {
   const options = {
     minifyWhitespace: true,

@@ -1,5 +1,6 @@
-// A TypeDoc plugin for our own reference: groups the exports of a module by the comments between them, such as
-// `// Check it.`, in the order in which they are written. It leaves out the types that only describe drawings.
+// A TypeDoc plugin for our own reference: groups the exports of a module by the comments between
+// them, such as `// Check it.`, in the order in which they are written. It leaves out the types
+// that only describe drawings.
 import { readFileSync } from 'node:fs';
 import { Converter, ReflectionGroup, ReflectionKind } from 'typedoc';
 

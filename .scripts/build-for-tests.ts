@@ -6,7 +6,8 @@ import { separateModules } from '../.config/rolldown.config.ts';
 import { hashSources, updateBuild, type BuildPart } from '../src/cli/clone-build.ts';
 import { ownFolder } from '../src/base/package-files.ts';
 
-// Builds the compiled core, and the parts of dist/ that the arguments name, unless they are current.
+// Builds the compiled core, and the parts of dist/ that the arguments name, unless they are
+// current.
 await updateBuild(...(process.argv.slice(2) as BuildPart[]));
 await buildCore();
 

@@ -46,7 +46,8 @@ function chooseParts(): readonly BuildPart[] {
     options: { 'after-install': { type: 'boolean' } },
     allowPositionals: true,
   });
-  // For a git URL, npm installs in a temporary clone with this variable, and then packs the clone without `prepack`.
+  // For a git URL, npm installs in a temporary clone with this variable, and then packs the clone
+  // without `prepack`.
   const isGitInstall = process.env._PACOTE_NO_PREPARE_ !== undefined;
   if (values['after-install'] === true && !isGitInstall) return ['code', 'specs'];
   const unknown = positionals.find((name) => !Object.hasOwn(buildSources, name));
@@ -86,10 +87,14 @@ async function buildPart(part: BuildPart): Promise<void> {
   fs.writeFileSync(stampPath(part), JSON.stringify({ ...sources, outputs } satisfies BuildStamp));
 }
 
-/** Writes nothing unless all bundles succeed: the old command must still be able to start the next build. */
+/**
+ * Writes nothing unless all bundles succeed: the old command must still be able to start the next
+ * build.
+ */
 async function writeBundles(bundles: readonly BuildOptions[]): Promise<readonly string[]> {
   const results = await build(bundles.map((bundle) => ({ ...bundle, write: false })));
-  // The entries come first in the output, but must not be written before the chunks that they import.
+  // The entries come first in the output, but must not be written before the chunks that they
+  // import.
   const files = results.flatMap(({ output }) => output).reverse();
   for (const file of files) {
     writeIfChanged(file.fileName, Buffer.from(file.type === 'chunk' ? file.code : file.source));
@@ -108,7 +113,10 @@ function writeIfChanged(path: string, content: Buffer): void {
   renameWhenFree(unfinished, file);
 }
 
-/** The compiler declares every module that the entries import. Only those that their declarations import stay. */
+/**
+ * The compiler declares every module that the entries import. Only those that their declarations
+ * import stay.
+ */
 async function writeDeclarations(): Promise<readonly string[]> {
   const tsc = 'node_modules/typescript-native/bin/tsc';
   removeFiles(listBuilt('types'));

@@ -29,14 +29,20 @@ const flags = [
   ...['--disableWarning', '201'],
 ];
 
-/** The TypeScript that is also AssemblyScript, which has its own `i32` and a decorator for functions. */
+/**
+ * The TypeScript that is also AssemblyScript, which has its own `i32` and a decorator for
+ * functions.
+ */
 const sourceOf = (name) =>
   readFileSync(folder + name, 'utf8')
     .replace(/^import .* from '.\/words.ts';$/m, '')
     .replaceAll(/ from '(.*).ts';$/gm, " from '$1';")
     .replaceAll('/* inline */', '@inline');
 
-/** Compiles the loops in src/engine/explore/kernel into WebAssembly, unless that has been done before. Returns the bytes. */
+/**
+ * Compiles the loops in src/engine/explore/kernel into WebAssembly, unless that has been done
+ * before. Returns the bytes.
+ */
 export async function compiledKernel() {
   const sources = new Map(files.map((name) => [name, sourceOf(name)]));
   const { version } = createRequire(import.meta.url)('assemblyscript/package.json');

@@ -6,8 +6,8 @@ import { launched } from '../model-tests/support/browser.ts';
 import { replaceInEditor } from '../model-tests/support/code-editor.ts';
 import { startLab } from '../model-tests/support/lab-server.ts';
 
-// Takes the pictures of the lab for the README and the guide: `npm run docs:screenshots`. It needs ffmpeg. Review them
-// after every visible change of the lab.
+// Takes the pictures of the lab for the README and the guide: `npm run docs:screenshots`. It needs
+// ffmpeg. Review them after every visible change of the lab.
 const folder = process.argv[2] ?? fileURLToPath(new URL('../docs/pictures/', import.meta.url));
 
 interface Picture {

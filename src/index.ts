@@ -7,7 +7,8 @@
  * - Write its charts: `send`, `reply`, `broadcast`, `Sent`, `Received`
  * - Write its properties: `propertiesFor`, `weak`, `monitor`
  * - Check it: `check`, `walk`
- * - Test it, with `faultline/testing`: `expectHolds`, `expectCaught`, `expectNoViolation`, `expectConforms`
+ * - Test it, with `faultline/testing`: `expectHolds`, `expectCaught`, `expectNoViolation`,
+ *   `expectConforms`
  *
  * @module faultline
  */

@@ -1,5 +1,6 @@
-// Writes a project into the present folder whose files use what TypeScript, Node and bundlers allow, and what Node
-// alone doesn't run: enums, path aliases, imports without an extension, JSX, styles, and a package that isn't built.
+// Writes a project into the present folder whose files use what TypeScript, Node and bundlers
+// allow, and what Node alone doesn't run: enums, path aliases, imports without an extension, JSX,
+// styles, and a package that isn't built.
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 

@@ -13,10 +13,10 @@ import { hasTChecker, runTChecker } from './tchecker.ts';
 import { findTlcProblem, runTlc } from './tlc.ts';
 
 /*
- * Explores the models one after another, each in a fresh process. If SPIN is installed, it explores the
- * equivalent model after each run. A model with one global state is also explored by a naive loop and,
- * with `--tlc path/to/tla2tools.jar`, by TLC. Prints the medians of the runs.
- * With `--page`, it runs the rows of docs/benchmarks.md, and writes their tables there.
+ * Explores the models one after another, each in a fresh process. If SPIN is installed, it explores
+ * the equivalent model after each run. A model with one global state is also explored by a naive
+ * loop and, with `--tlc path/to/tla2tools.jar`, by TLC. Prints the medians of the runs. With
+ * `--page`, it runs the rows of docs/benchmarks.md, and writes their tables there.
  */
 const { values } = parseArgs({
   options: {
@@ -162,7 +162,10 @@ function prepareOtherCheckers(model: BenchModel): readonly OtherChecker[] {
   ];
 }
 
-/** Runs a script without a loader, so that it gets the output of `npm run build` and this file is not measured. */
+/**
+ * Runs a script without a loader, so that it gets the output of `npm run build` and this file is
+ * not measured.
+ */
 function runScript(file: string, model: BenchModel): unknown {
   const script = fileURLToPath(new URL(file, import.meta.url));
   const output = execFileSync(process.execPath, [script, JSON.stringify(model)], {
@@ -172,7 +175,10 @@ function runScript(file: string, model: BenchModel): unknown {
   return JSON.parse(output);
 }
 
-/** Measures the built `faultline check`, including start-up and the loading of the spec. Throws unless the spec holds or keeps growing. */
+/**
+ * Measures the built `faultline check`, including start-up and the loading of the spec. Throws
+ * unless the spec holds or keeps growing.
+ */
 function measureCheck(
   command: readonly string[],
   { keepsGrowing = false, printsSummary = false }: BenchModel,

@@ -1,4 +1,5 @@
-// Plants each bug of the example classes in turn, and tests with the default options. It takes a few minutes:
+// Plants each bug of the example classes in turn, and tests with the default options. It takes a
+// few minutes:
 //   node --conditions=faultline-source .scripts/bench/find-bugs.ts [seed] [protocol]
 import { ConformanceError, expectRunsConform } from 'faultline/testing';
 import { planted } from '../../model-tests/user-code/conformance/planted.ts';

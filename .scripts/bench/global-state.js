@@ -5,9 +5,9 @@
 // - `update(state, event)` returns the fields of the state that the event changes.
 // - `isSafe(state)` is the invariant.
 //
-// Processes have the indexes 0 to 2. In an event, `i` is the process that acts and `j` is another one.
-// The `.tla` files in this folder are the same models. This file imports nothing, so that the naive
-// loop loads neither XState nor Faultline.
+// Processes have the indexes 0 to 2. In an event, `i` is the process that acts and `j` is another
+// one. The `.tla` files in this folder are the same models. This file imports nothing, so that the
+// naive loop loads neither XState nor Faultline.
 
 /** The models, by the name that `models.ts` uses. Each function takes the model's bounds. */
 export const globalStateModels = { bakery, paxos, raft };
@@ -25,8 +25,8 @@ const otherIds = (i) => ids.filter((j) => j !== i);
  * The bakery algorithm for three customers (Lamport, "A New Solution of Dijkstra's Concurrent
  * Programming Problem"). It has many small states and cheap steps. No ticket exceeds `ticketMax`.
  *
- * A customer's `max` is the highest ticket it has read. `todo` lists the customers it has yet to read
- * or wait for.
+ * A customer's `max` is the highest ticket it has read. `todo` lists the customers it has yet to
+ * read or wait for.
  */
 function bakery({ ticketMax = 9 } = {}) {
   return {
@@ -97,8 +97,8 @@ const none = -1;
 const noValue = 0;
 
 /**
- * Paxos with three acceptors, three ballots and two values (Lamport, "Paxos Made Simple"). Its states
- * are large, because `sent` keeps every message forever.
+ * Paxos with three acceptors, three ballots and two values (Lamport, "Paxos Made Simple"). Its
+ * states are large, because `sent` keeps every message forever.
  */
 function paxos() {
   return {
@@ -211,8 +211,8 @@ const termMax = 4;
 const entriesMax = 3;
 
 /**
- * Raft with three servers, in which an election is one step (Ongaro and Ousterhout, "In Search of an
- * Understandable Consensus Algorithm"). The invariant is Leader Completeness, from figure 3.
+ * Raft with three servers, in which an election is one step (Ongaro and Ousterhout, "In Search of
+ * an Understandable Consensus Algorithm"). The invariant is Leader Completeness, from figure 3.
  *
  * A log lists the terms of its entries. Copying a log shares the array, so one object can occur
  * several times in a state.

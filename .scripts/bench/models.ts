@@ -21,7 +21,10 @@ export interface BenchModel {
   readonly globalState?: 'bakery' | 'paxos' | 'raft';
   /** Other bounds for that model. The naive loop and TLC only run with the default bounds. */
   readonly bounds?: { readonly ticketMax: number };
-  /** Otherwise, the arguments of `faultline check`, with a path from the root of the repository. The whole command is measured. */
+  /**
+   * Otherwise, the arguments of `faultline check`, with a path from the root of the repository. The
+   * whole command is measured.
+   */
   readonly command?: readonly string[];
   readonly symmetry?: boolean;
   readonly size?: string;
@@ -38,15 +41,27 @@ export interface BenchModel {
   readonly runsMax?: number;
   /** Whether to use the symbolic search. */
   readonly symbolic?: boolean;
-  /** Whether searches take turns, on all properties and without the declarations of obsolete messages. */
+  /**
+   * Whether searches take turns, on all properties and without the declarations of obsolete
+   * messages.
+   */
   readonly auto?: boolean;
-  /** For such a row or a command, the most CPU time that it should take: a multiple of that of another row. */
+  /**
+   * For such a row or a command, the most CPU time that it should take: a multiple of that of
+   * another row.
+   */
   readonly goal?: readonly [factor: number, row: string];
   /** For a command, the most memory that it should take. */
   readonly peakRssBytesMax?: number;
-  /** For a command, whether the model keeps growing. Its row shows the verdict, which needn't be "holds". */
+  /**
+   * For a command, whether the model keeps growing. Its row shows the verdict, which needn't be
+   * "holds".
+   */
   readonly keepsGrowing?: boolean;
-  /** For a command, whether the timed run prints the usual summary. A second run with `--json` then gives the counts. */
+  /**
+   * For a command, whether the timed run prints the usual summary. A second run with `--json` then
+   * gives the counts.
+   */
   readonly printsSummary?: boolean;
   /** The only properties to check. */
   readonly only?: readonly string[];
@@ -109,7 +124,10 @@ const undeclared: Readonly<Record<string, string>> = {
   'thresholds/elections.js#old-term': 'oldTerm',
 };
 
-/** The arguments that check the fix of an example without its bound, so that the check has to find one. */
+/**
+ * The arguments that check the fix of an example without its bound, so that the check has to find
+ * one.
+ */
 function fixOf(example: string): readonly string[] {
   const name = undeclared[example];
   return [
@@ -118,7 +136,10 @@ function fixOf(example: string): readonly string[] {
   ];
 }
 
-/** A design that keeps growing, with its bug or with `--fixed`. Its goal is a multiple of the yardstick's time. */
+/**
+ * A design that keeps growing, with its bug or with `--fixed`. Its goal is a multiple of the
+ * yardstick's time.
+ */
 const growing = (design: string, variant: 'bug' | 'fixed', factor: number): BenchModel => ({
   name: `keeps growing: ${design}, ${variant}`,
   command:
@@ -129,7 +150,10 @@ const growing = (design: string, variant: 'bug' | 'fixed', factor: number): Benc
   runsMax: 1,
 });
 
-/** A design with endless work: once with the budgets that the check chooses, and once with a budget of 2 for `source`. */
+/**
+ * A design with endless work: once with the budgets that the check chooses, and once with a budget
+ * of 2 for `source`.
+ */
 const budgeted = (
   name: string,
   source: string,
@@ -160,7 +184,10 @@ const zoned = (
   runsMax: 1,
 });
 
-/** A design whose bug lies behind a threshold, and its fix. Their goals are multiples of the yardstick's time. */
+/**
+ * A design whose bug lies behind a threshold, and its fix. Their goals are multiples of the
+ * yardstick's time.
+ */
 const deep = (
   spec: string,
   options: readonly string[] = [],
@@ -185,7 +212,10 @@ const design = (name: string): BenchModel => ({
   printsSummary: true,
 });
 
-/** A bundled spec, checked by the command with its default options. Its goal is a multiple of the yardstick's time. */
+/**
+ * A bundled spec, checked by the command with its default options. Its goal is a multiple of the
+ * yardstick's time.
+ */
 const byDefault = (factor: number, line: string): BenchModel => ({
   name: `defaults: ${line}`,
   command: line.split(' '),

@@ -4,8 +4,9 @@ import { expectNoViolation, ViolationError, type RunsOptions } from 'faultline/t
 import { everySpec } from '../../model-tests/support/every-spec.ts';
 
 /*
- * Looks for each named mutation of the bundled specs with the default options of `expectNoViolation`. The time for a mutation
- * includes shrinking its counterexample. With `--correct`, it runs each spec without a mutation instead.
+ * Looks for each named mutation of the bundled specs with the default options of
+ * `expectNoViolation`. The time for a mutation includes shrinking its counterexample. With
+ * `--correct`, it runs each spec without a mutation instead.
  */
 const { values } = parseArgs({
   options: {

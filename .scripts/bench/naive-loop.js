@@ -1,7 +1,8 @@
 import { globalStateModels } from './global-state.js';
 
-// Explores one model of `global-state.js` without XState or Faultline, in its own process, and reports
-// the cost, including start-up. The argument is a row of `models.ts`, as for `explore-one.js`.
+// Explores one model of `global-state.js` without XState or Faultline, in its own process, and
+// reports the cost, including start-up. The argument is a row of `models.ts`, as for
+// `explore-one.js`.
 const { globalState } = JSON.parse(process.argv[2]);
 const counts = search(globalStateModels[globalState]());
 const { userCPUTime, systemCPUTime } = process.resourceUsage();

@@ -13,7 +13,8 @@ export interface CheckerRun {
  * report the CPU time of a child process.
  *
  * @param command - The program and its arguments.
- * @param distinctPattern - Matches the checker's output. Its first group is the number of distinct states.
+ * @param distinctPattern - Matches the checker's output. Its first group is the number of distinct
+ *   states.
  */
 export function runChecker(
   command: readonly string[],

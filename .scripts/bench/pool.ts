@@ -89,8 +89,9 @@ function timed(words: readonly string[], workers: number): Timed {
 }
 
 /**
- * The elapsed time if the jobs of a run were spread over more cores, the longest first. The rest of the run takes as long as it did.
- * This is optimistic, because it lets no job wait for the result of another.
+ * The elapsed time if the jobs of a run were spread over more cores, the longest first. The rest of
+ * the run takes as long as it did. This is optimistic, because it lets no job wait for the result
+ * of another.
  */
 function computedSeconds({ elapsed, jobs }: Timed, cores: number, moreCores: number): number {
   const lengths = jobs.filter(({ canMove }) => canMove).map(({ ms }) => ms / 1000);

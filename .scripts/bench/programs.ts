@@ -9,8 +9,8 @@ import {
 } from '../../model-tests/user-code/programs/planted-bugs.ts';
 
 /*
- * Looks for each planted bug with several seeds, and then runs the correct implementations. The time for a bug includes
- * shrinking and drawing its counterexample.
+ * Looks for each planted bug with several seeds, and then runs the correct implementations. The
+ * time for a bug includes shrinking and drawing its counterexample.
  */
 const { values } = parseArgs({
   options: {

@@ -1,7 +1,8 @@
 import { subscribe } from 'node:diagnostics_channel';
 import { appendFileSync } from 'node:fs';
 
-// With `node --import`, appends each finished job of the command's pool to a file, as a line of JSON.
+// With `node --import`, appends each finished job of the command's pool to a file, as a line of
+// JSON.
 if (process.send === undefined) {
   const report = (job) =>
     appendFileSync(process.env.FAULTLINE_JOBS_FILE, `${JSON.stringify(job)}\n`);

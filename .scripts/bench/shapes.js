@@ -2,12 +2,16 @@ import { broadcast, defineProtocol, reply, role, send } from 'faultline';
 import { assign, createMachine, initialTransition } from 'xstate';
 import { globalStateModels } from './global-state.js';
 
-// Models of the shapes that cost most for each state. They are plain JavaScript, like `explore-one.js`.
+// Models of the shapes that cost most for each state. They are plain JavaScript, like
+// `explore-one.js`.
 
 const accounts = [0, 1, 2, 3, 4];
 const balanceMax = 6;
 
-/** Five accounts in one chart, as one would write shared memory. Every state has other data, and 30 stimuli. */
+/**
+ * Five accounts in one chart, as one would write shared memory. Every state has other data, and 30
+ * stimuli.
+ */
 const bank = createMachine({
   context: { balances: accounts.map(() => 0) },
   on: {
@@ -114,7 +118,10 @@ function registry(versions) {
 
 const replicas = ['replica1', 'replica2', 'replica3'];
 
-/** A primary that sends its next version as soon as one replica has stored the last. Old messages stay in flight. */
+/**
+ * A primary that sends its next version as soon as one replica has stored the last. Old messages
+ * stay in flight.
+ */
 const replication = defineProtocol({
   id: 'versions',
   roles: () => ({
@@ -178,7 +185,9 @@ const workers = defineProtocol({
   }),
 });
 
-/** A model of `global-state.js` as a protocol with one process, whose stimuli depend on its state. */
+/**
+ * A model of `global-state.js` as a protocol with one process, whose stimuli depend on its state.
+ */
 export function globalStateProtocol(name, bounds) {
   const { initialState, enabledEvents, update, isSafe } = globalStateModels[name](bounds);
   const world = createMachine({

@@ -23,7 +23,10 @@ export function hasSpin(): boolean {
 /** A Promela model with the same states as one of ours. */
 export interface PromelaModel {
   readonly text: string;
-  /** The options of the verifier. With `-w`, its hash table never has to grow and its chains stay short. */
+  /**
+   * The options of the verifier. With `-w`, its hash table never has to grow and its chains stay
+   * short.
+   */
   readonly options: string;
   /** Whether each run generates and compiles the verifier, as a user does after each edit. */
   readonly includesCompilation?: boolean;

@@ -11,11 +11,15 @@ import {
   temporaryFolder,
 } from '../../model-tests/compared-with/real-servers/server-process.ts';
 
-// Measures the replicated store beside etcd: `npm run bench:store`. Each has three servers as processes of their own, with
-// TCP and files. Each client writes as soon as its last write is confirmed.
+// Measures the replicated store beside etcd: `npm run bench:store`. Each has three servers as
+// processes of their own, with TCP and files. Each client writes as soon as its last write is
+// confirmed.
 const { values } = parseArgs({ options: { seconds: { type: 'string', default: '10' } } });
 const measuredMs = 1000 * Number(values.seconds);
-/** The number of writes before the measurement, in which Node compiles the code. Every key is written, too. */
+/**
+ * The number of writes before the measurement, in which Node compiles the code. Every key is
+ * written, too.
+ */
 const warmUpWrites = 10_000;
 
 const loads = [

@@ -18,7 +18,9 @@ export interface Measured {
   readonly naiveCpuSeconds?: number;
   /** TLC's CPU time for the equivalent model. Omitted without such a model or without `--tlc`. */
   readonly tlcCpuSeconds?: number;
-  /** TChecker's CPU time for the equivalent model. Omitted without such a model or without TChecker. */
+  /**
+   * TChecker's CPU time for the equivalent model. Omitted without such a model or without TChecker.
+   */
   readonly tcheckerCpuSeconds?: number;
   /** Of a symbolic search, or of several in turns: the number of states in decimal digits. */
   readonly exactStates?: string;
@@ -28,7 +30,10 @@ export interface Measured {
   readonly decidedBy?: readonly string[];
   /** Of a command: the verdict of the check. */
   readonly verdict?: string;
-  /** Of a model that keeps growing: the highest bound that the check completed, and the number of states within it. */
+  /**
+   * Of a model that keeps growing: the highest bound that the check completed, and the number of
+   * states within it.
+   */
   readonly bound?:
     { readonly counts: string; readonly max: number; readonly states: number } | undefined;
   /** Of such a model: the highest budget in the scope of its result. */
@@ -62,7 +67,9 @@ export function markdownTable(
     .join('');
 }
 
-/** The cell of a row in each column. A cell may compare its row with another one of the same run. */
+/**
+ * The cell of a row in each column. A cell may compare its row with another one of the same run.
+ */
 const columns = {
   verdict: ({ verdict, bound, budget }) => {
     if (verdict === 'violated') return verdict;
@@ -106,7 +113,10 @@ function cellOf(
   return columns[name](one, measured);
 }
 
-/** The CPU time of a row as a multiple of that of another row. Undefined if the other row hasn't run. */
+/**
+ * The CPU time of a row as a multiple of that of another row. Undefined if the other row hasn't
+ * run.
+ */
 function timesOf({ cpuSeconds }: Measured, row: string, measured: readonly Measured[]) {
   const unit = measured.find(({ model }) => model === row)?.cpuSeconds;
   return unit === undefined ? undefined : (cpuSeconds / unit).toFixed(2);

@@ -18,7 +18,10 @@ export function runTChecker(nodes: number, waitMs: number): CheckerRun {
   );
 }
 
-/** A node has one message or timer at a time, so it needs one clock. Each message in flight is a location. */
+/**
+ * A node has one message or timer at a time, so it needs one clock. Each message in flight is a
+ * location.
+ */
 function automatonOf(id: number, waitMs: number): readonly string[] {
   const edge = (from: string, to: string, guard = '', effect = '') =>
     `edge:node${id}:${from}:${to}:step{${guard && `provided:${guard} : `}do:x${id}=0${effect}}`;

@@ -5,8 +5,8 @@ import { warmFaultline } from '../../model-tests/interfaces/cli/support/warm.ts'
 import type { GeneratedPage } from './generated-page.ts';
 
 /**
- * The command-line reference, generated from the help of each command. It explains the options of `check` and the shared
- * options, and only names the other options.
+ * The command-line reference, generated from the help of each command. It explains the options of
+ * `check` and the shared options, and only names the other options.
  */
 export const commandPage: GeneratedPage = {
   path: 'docs/reference/cli.md',
@@ -53,7 +53,9 @@ export const commandPage: GeneratedPage = {
   },
 };
 
-/** Reduces the parts of a command's help to its flags, and its exit codes unless 0 is the only one. */
+/**
+ * Reduces the parts of a command's help to its flags, and its exit codes unless 0 is the only one.
+ */
 function summarize(parts: readonly string[]): readonly string[] {
   const flags = parts.filter(isOptions).flatMap(rowsOf).map(flagIn);
   return [

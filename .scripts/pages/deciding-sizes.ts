@@ -1,5 +1,5 @@
-// The table of properties in a spec's README. No single size decides all properties: a goal may need a crash, and a
-// guarantee may hold only without one. So each verdict comes from its own size.
+// The table of properties in a spec's README. No single size decides all properties: a goal may
+// need a crash, and a guarantee may hold only without one. So each verdict comes from its own size.
 import type { Protocol } from '#faultline';
 import { coreOf } from '#faultline/internal';
 import { sizesCatching } from '../../src/docgen/catching-sizes.ts';
@@ -68,7 +68,10 @@ function outcomesOf(protocol: Protocol, name: string) {
   });
 }
 
-/** A size with a doubt about the property counts as smaller, and so does a size with options. Size `full` counts as larger. */
+/**
+ * A size with a doubt about the property counts as smaller, and so does a size with options. Size
+ * `full` counts as larger.
+ */
 function largestOf(outcomes: readonly Outcome[]): Outcome | undefined {
   return outcomes.toSorted(
     (one, other) =>

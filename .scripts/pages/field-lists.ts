@@ -13,8 +13,9 @@ export interface TypeSection {
 }
 
 /**
- * The lists of fields on one page. Each field is described once, and later sections link to that description. A nested type
- * with a name gets its own section, and the fields of any other nested type are indented.
+ * The lists of fields on one page. Each field is described once, and later sections link to that
+ * description. A nested type with a name gets its own section, and the fields of any other nested
+ * type are indented.
  */
 export class FieldLists {
   readonly #checker: ts.TypeChecker;
@@ -90,7 +91,9 @@ export class FieldLists {
     return [shared.join(' '), own.flatMap((field) => this.#fieldLines(field)).join('\n')];
   }
 
-  /** Names the fields that another section describes, or those that are missing if they are fewer. */
+  /**
+   * Names the fields that another section describes, or those that are missing if they are fewer.
+   */
   #sharedText(owner: string, fields: readonly ts.Symbol[]): string {
     const names = fields.map(nameOfField);
     const missing = this.#fieldNames.get(owner)!.filter((name) => !names.includes(name));
@@ -109,7 +112,10 @@ export class FieldLists {
     return [`- \`${field.name}${mark}\` (${type}): ${docstring}`, ...below];
   }
 
-  /** The fields of a record, or of each member of a union. A member starts with the constant that identifies it. */
+  /**
+   * The fields of a record, or of each member of a union. A member starts with the constant that
+   * identifies it.
+   */
   #variantLines(records: readonly ts.Type[]): readonly string[] {
     const linesOf = (fields: readonly ts.Symbol[]) =>
       fields.flatMap((field) => this.#fieldLines(field));
@@ -250,7 +256,10 @@ export function anchorOfTitle(title: string): string {
     .replaceAll(' ', '-');
 }
 
-/** The declared name of a type. Undefined for an object literal, and for the result of a utility type such as `Pick`. */
+/**
+ * The declared name of a type. Undefined for an object literal, and for the result of a utility
+ * type such as `Pick`.
+ */
 function symbolOfType(checker: ts.TypeChecker, type: ts.Type): ts.Symbol | undefined {
   const symbol = type.aliasSymbol ?? type.getSymbol();
   if (symbol?.name === 'Readonly') {

@@ -62,7 +62,10 @@ export const generatedPages: readonly GeneratedPage[] = [
 
 const slowGuides = /\b(?:1-states|formats|your-machine|model-your-code|large-models)\.md$/;
 
-/** The pages that take long to generate. Only the slow tests compare them. One spec stands for all in the long tests. */
+/**
+ * The pages that take long to generate. Only the slow tests compare them. One spec stands for all
+ * in the long tests.
+ */
 export const slowPages = generatedPages.filter(({ path }) =>
   /^specs\/.+\//.test(path) ? !path.startsWith('specs/two-phase-commit/') : slowGuides.test(path),
 );

@@ -43,8 +43,8 @@ export function declaredType(program: ts.Program, file: string, name: string): t
 }
 
 /**
- * The options of a module's functions. The methods of its classes and interfaces count, too, and so do the methods of the
- * objects that its functions return.
+ * The options of a module's functions. The methods of its classes and interfaces count, too, and so
+ * do the methods of the objects that its functions return.
  */
 export function optionsOfModule(program: ts.Program, file: string): readonly OptionsParameter[] {
   const checker = program.getTypeChecker();
@@ -86,7 +86,10 @@ export function optionsOfModule(program: ts.Program, file: string): readonly Opt
   return found;
 }
 
-/** A parameter holds options if it is a record that is `{}` by default, or if its name or the name of its type says so. */
+/**
+ * A parameter holds options if it is a record that is `{}` by default, or if its name or the name
+ * of its type says so.
+ */
 function holdsOptions(checker: ts.TypeChecker, parameter: ts.ParameterDeclaration): boolean {
   const isNamed =
     parameter.initializer?.getText() === '{}' ||
@@ -96,7 +99,9 @@ function holdsOptions(checker: ts.TypeChecker, parameter: ts.ParameterDeclaratio
   return isNamed && fieldsOf(checker, type).length > 0;
 }
 
-/** The public fields of a type, without those that the standard library or another package declares. */
+/**
+ * The public fields of a type, without those that the standard library or another package declares.
+ */
 export function fieldsOf(checker: ts.TypeChecker, type: ts.Type): readonly ts.Symbol[] {
   if (checker.isArrayLikeType(type)) return [];
   const isRecord = type.flags & (ts.TypeFlags.Object | ts.TypeFlags.Intersection);

@@ -1,4 +1,5 @@
-// Writes `results.json` and `mutants.json` of the bundled specs. Nothing else may write these files.
+// Writes `results.json` and `mutants.json` of the bundled specs. Nothing else may write these
+// files.
 import { writeFileSync } from 'node:fs';
 import {
   checkSync,
@@ -36,10 +37,13 @@ import {
 } from '../../model-tests/support/results.ts';
 
 /**
- * Checks a protocol in its sizes with the command line, finds a size that catches each mutation, and writes its `results.json`.
+ * Checks a protocol in its sizes with the command line, finds a size that catches each mutation,
+ * and writes its `results.json`.
  *
- * @param only - Keeps the records of all other sizes, and of the mutations that they catch. New sizes are always checked.
- * @param keepsTimes - Keeps the recorded CPU time of each size whose number of states is still the same.
+ * @param only - Keeps the records of all other sizes, and of the mutations that they catch. New
+ *   sizes are always checked.
+ * @param keepsTimes - Keeps the recorded CPU time of each size whose number of states is still the
+ *   same.
  */
 export async function recordSizes(
   protocol: Protocol,
@@ -85,7 +89,10 @@ export async function recordOpening(protocol: Protocol): Promise<void> {
   await writeResults(protocol.id, { opening, sentencesHash: hashSentences(protocol) });
 }
 
-/** Runs the mutants of a protocol and writes its `mutants.json`, if it is one of {@link mutatedSpecs}. */
+/**
+ * Runs the mutants of a protocol and writes its `mutants.json`, if it is one of
+ * {@link mutatedSpecs}.
+ */
 export async function recordMutants(protocol: Protocol): Promise<void> {
   const retrySizes = mutatedSpecs[protocol.id];
   if (retrySizes === undefined) return;
@@ -134,16 +141,25 @@ function summarize(check: TimedCheck, old: SizeResult | undefined): SizeResult {
   };
 }
 
-/** The command prints doubts only in words, so a size that has any is checked again for their records. */
+/**
+ * The command prints doubts only in words, so a size that has any is checked again for their
+ * records.
+ */
 function withDoubts(protocol: Protocol, { size, properties, doubts = [] }: CheckJson) {
   if (doubts.length === 0) return verdictsOf(properties, []);
   return verdictsOf(properties, doubtsAbout(checkSync(protocol, optionsFor(size!))));
 }
 
-/** A size with less than a mutation's parameters rarely catches it, so it is tried only if it is this small, or named. */
+/**
+ * A size with less than a mutation's parameters rarely catches it, so it is tried only if it is
+ * this small, or named.
+ */
 const unlikelyStatesMax = 250_000;
 
-/** Its search also ends early: a bug that shows elsewhere can make the states here grow until the heap is full. */
+/**
+ * Its search also ends early: a bug that shows elsewhere can make the states here grow until the
+ * heap is full.
+ */
 const unlikelyExtraStatesMax = 10_000;
 
 interface SizeSearch {

@@ -1,4 +1,5 @@
-// The tables of results in the README and in the index of the specs: the recorded result of size `full` of each main protocol, and what breaks the protocol.
+// The tables of results in the README and in the index of the specs: the recorded result of size
+// `full` of each main protocol, and what breaks the protocol.
 import { modelOf, type Protocol } from '#faultline';
 import { code, codes, groupedDigits, plain, table } from '../../src/docgen/markdown.ts';
 import { verdictsIn } from '../../src/docgen/recorded.ts';
@@ -59,7 +60,10 @@ function rowOf(protocol: Protocol): readonly string[] {
   ];
 }
 
-/** The fault or mistake that breaks a protocol, the property that it violates, and the options that show the counterexample. */
+/**
+ * The fault or mistake that breaks a protocol, the property that it violates, and the options that
+ * show the counterexample.
+ */
 function breakOf(protocol: Protocol) {
   const known = protocol.limitsFor?.(modelOf(protocol).parameters)?.brokenBy;
   if (known !== undefined) {
@@ -72,7 +76,10 @@ function breakOf(protocol: Protocol) {
   return { cause: says, property: violates, options: `--mutation ${mutation}` };
 }
 
-/** The sentence of one property, the names of other guarantees, and the guarantees that fail. None has a doubt. */
+/**
+ * The sentence of one property, the names of other guarantees, and the guarantees that fail. None
+ * has a doubt.
+ */
 function holdsText({ id, properties, promises = [] }: Protocol, first: string): string {
   const recorded = recordOf(id).verdicts!.full!;
   const guarantees = verdictsIn(recorded).filter(

@@ -13,11 +13,12 @@ const leftOut = '…';
 const shown = /```sh\n((?:[^\n]+\\\n)*[^\n]+)\n```\n\n```(text|mermaid|json)\n([\s\S]*?)```/g;
 
 /**
- * Runs every command on a page that is followed by its output, and updates outputs that differ in more than timings.
- * The files shown on the page exist when the commands run, with the changes of the `diff` blocks before each command.
+ * Runs every command on a page that is followed by its output, and updates outputs that differ in
+ * more than timings. The files shown on the page exist when the commands run, with the changes of
+ * the `diff` blocks before each command.
  *
- * A shortened output, with a line `…`, is kept if its remaining lines still occur in the new output, in order.
- * Otherwise the complete output replaces it.
+ * A shortened output, with a line `…`, is kept if its remaining lines still occur in the new
+ * output, in order. Otherwise the complete output replaces it.
  *
  * @throws Error if a command without a shown output fails.
  */
@@ -52,7 +53,10 @@ function locate(word: string): string {
   return /\.[jt]s$/.test(word) && existsSync(path) ? path : word;
 }
 
-/** Writes the files of a page, with the changes in a part of it. A change replaces one line by another. */
+/**
+ * Writes the files of a page, with the changes in a part of it. A change replaces one line by
+ * another.
+ */
 function writeFiles(folder: string, page: string, part: string): void {
   const changes = [...part.matchAll(/^```diff\n-(.+)\n\+(.+)\n```$/gm)];
   for (const { name, text } of codeBlocksIn(page)) {

@@ -26,12 +26,14 @@ import { automataSection, automatonPages, picturesIn } from './spec-pictures.ts'
 const shownSizes: Readonly<Record<string, string>> = { raft: 'deposing' };
 
 /**
- * The README of every spec, and the page of its extensions if it has one, with their tables and pictures. If there are two pages,
- * the tables of the README show the core, and those of the other page show the rest.
+ * The README of every spec, and the page of its extensions if it has one, with their tables and
+ * pictures. If there are two pages, the tables of the README show the core, and those of the other
+ * page show the rest.
  *
- * The section `draw redlock --chart client` contains the output of that command, and `check redlock --pauses 1` the
- * first counterexample that it finds. `replay` with a link shows a trace that takes long to find. A section named after
- * a property contains its trace. A section that links to pictures keeps its text: see {@link picturesIn}.
+ * The section `draw redlock --chart client` contains the output of that command, and
+ * `check redlock --pauses 1` the first counterexample that it finds. `replay` with a link shows a
+ * trace that takes long to find. A section named after a property contains its trace. A section
+ * that links to pictures keeps its text: see {@link picturesIn}.
  */
 export const specPages: readonly GeneratedPage[] = everySpec.flatMap((protocol) => {
   const readme = `specs/${protocol.id}/README.md`;
@@ -100,7 +102,10 @@ function withTables(page: string, protocol: Protocol, scope: Scope): string {
   return filled.replaceAll('| not asked<br />', '| ');
 }
 
-/** The protocol with only what a page lists. The sizes of the options also set parameters of the core, so they keep all parameters. */
+/**
+ * The protocol with only what a page lists. The sizes of the options also set parameters of the
+ * core, so they keep all parameters.
+ */
 function partOf(protocol: Protocol, scope: Scope): Protocol {
   if (scope === 'all') return protocol;
   const core = coreOf(protocol);
@@ -117,7 +122,10 @@ function partOf(protocol: Protocol, scope: Scope): Protocol {
   };
 }
 
-/** The counterexample or witness of a property, in the shown size or else in the first size that asks the property. */
+/**
+ * The counterexample or witness of a property, in the shown size or else in the first size that
+ * asks the property.
+ */
 function traceOf(name: string, protocol: Protocol): string {
   const size = [shownSizes[protocol.id] ?? 'tiny', ...Object.keys(protocol.sizes)].find((one) =>
     Object.hasOwn(modelOf(protocol, { size: one }).properties, name),
@@ -137,7 +145,9 @@ function mermaid(text: string): string {
   return `\`\`\`mermaid\n${text}\`\`\``;
 }
 
-/** What `results.json` says about each size. The tests of that file accept only expected violations. */
+/**
+ * What `results.json` says about each size. The tests of that file accept only expected violations.
+ */
 function recordedSizes({ id, sizes }: Protocol): readonly SizeResult[] {
   const { verdicts = {} } = recordOf(id);
   const expected = 'violated' as const;

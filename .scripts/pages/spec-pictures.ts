@@ -23,11 +23,13 @@ import { readPage } from '../../model-tests/support/page-files.ts';
 import type { GeneratedPage } from './generated-page.ts';
 
 /**
- * The pictures that the generated sections of a README link to. Each is drawn from the command of its section.
+ * The pictures that the generated sections of a README link to. Each is drawn from the command of
+ * its section.
  *
- * With `draw`, `chart.svg` or `<role>.svg` is the role's chart, from `chart.ts` if that file has it. Any other name is
- * that of a closed state in this picture. With `check` or `replay`, `clocks.svg` has the clock of each event,
- * and any other picture is the slide of a textbook run, or else the usual space-time diagram.
+ * With `draw`, `chart.svg` or `<role>.svg` is the role's chart, from `chart.ts` if that file has
+ * it. Any other name is that of a closed state in this picture. With `check` or `replay`,
+ * `clocks.svg` has the clock of each event, and any other picture is the slide of a textbook run,
+ * or else the usual space-time diagram.
  */
 export function picturesIn(
   readme: string,
@@ -49,8 +51,8 @@ export function picturesIn(
 }
 
 /**
- * The text of the section `automata <spec> <options>`, which shows the automaton of each role in that model.
- * A README with pictures gets pictures, and any other one gets Mermaid.
+ * The text of the section `automata <spec> <options>`, which shows the automaton of each role in
+ * that model. A README with pictures gets pictures, and any other one gets Mermaid.
  */
 export function automataSection(protocol: Protocol, name: string, readme: string): string {
   const automata = automataIn(protocol, name);
@@ -97,7 +99,9 @@ function automataIn(protocol: Protocol, name: string): readonly Automaton[] {
   });
 }
 
-/** The package has these pictures. An image in a page shows no tooltips, and needs no indentation. */
+/**
+ * The package has these pictures. An image in a page shows no tooltips, and needs no indentation.
+ */
 function compact(svg: string): string {
   return svg.replaceAll(/^ +/gm, '').replaceAll(/<title>[^<]*<\/title>\n?/g, '');
 }

@@ -14,8 +14,9 @@ import {
 } from '../../model-tests/support/survival.ts';
 
 /**
- * Checks a bundled spec under every fault, and makes its table "What does it survive?". Faults with the same outcome share a row.
- * A second table has a command that replays each violation. The site makes it a link to the lab.
+ * Checks a bundled spec under every fault, and makes its table "What does it survive?". Faults with
+ * the same outcome share a row. A second table has a command that replays each violation. The site
+ * makes it a link to the lab.
  *
  * @throws Error if a result differs from the cell that the spec expects.
  */
@@ -90,7 +91,10 @@ async function outcomeOf(protocol: Protocol, survival: Survival, name: FaultRow)
 /** The number of properties that a cell names. */
 const namesMax = 3;
 
-/** The properties that hold, the main guarantees first. One whose premise excludes the fault doesn't count as surviving it. */
+/**
+ * The properties that hold, the main guarantees first. One whose premise excludes the fault doesn't
+ * count as surviving it.
+ */
 function holdsCell(protocol: Protocol, { model, properties }: CheckedRow): string {
   const isGuarantee = (name: string) => protocol.properties[name]!.kind !== 'reachable';
   const isExcused = (name: string) => {

@@ -1,4 +1,7 @@
-/** The reference of every option and every JSON field, generated from the types and their docstrings. */
+/**
+ * The reference of every option and every JSON field, generated from the types and their
+ * docstrings.
+ */
 import type ts from 'typescript';
 import { commands } from '../../src/cli/command-table.ts';
 import { anchorOfTitle, FieldLists } from './field-lists.ts';

@@ -1,5 +1,5 @@
-// `npm run docs:update` writes every generated page that is outdated. With words, as in `npm run docs:update -- specs/raft`,
-// it only looks at the pages whose path contains one of them.
+// `npm run docs:update` writes every generated page that is outdated. With words, as in
+// `npm run docs:update -- specs/raft`, it only looks at the pages whose path contains one of them.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -16,11 +16,20 @@ const { values: options, positionals: words } = parseArgs({
   options: {
     /** Writes nothing. Names the outdated pages, and has exit code 1 if there are any. */
     check: { type: 'boolean', default: false },
-    /** Checks the specs in all sizes, and writes their `results.json`. Without `--only`, it includes `--answer` and `--faults`. */
+    /**
+     * Checks the specs in all sizes, and writes their `results.json`. Without `--only`, it includes
+     * `--answer` and `--faults`.
+     */
     record: { type: 'boolean', default: false },
-    /** `--only=tiny,small` records only these sizes, and what has no record yet. `--only=` names no size. */
+    /**
+     * `--only=tiny,small` records only these sizes, and what has no record yet. `--only=` names no
+     * size.
+     */
     only: { type: 'string' },
-    /** Keeps the recorded CPU times of sizes whose counts stay the same. Use it on a busy or slow machine. */
+    /**
+     * Keeps the recorded CPU times of sizes whose counts stay the same. Use it on a busy or slow
+     * machine.
+     */
     'keep-times': { type: 'boolean', default: false },
     /** Records the answers with which the specs' pages open in the lab. */
     answer: { type: 'boolean', default: false },

@@ -47,7 +47,10 @@ function titleIn(page: string): string | undefined {
   return /^# (.+)$/m.exec(page)?.[1];
 }
 
-/** A sidebar for each module of the API, with its functions and classes by task. Types are a click away from them. */
+/**
+ * A sidebar for each module of the API, with its functions and classes by task. Types are a click
+ * away from them.
+ */
 function apiSidebars(): DefaultTheme.SidebarMulti {
   const path = `${docs}reference/api/typedoc-sidebar.json`;
   if (!existsSync(path)) return {};

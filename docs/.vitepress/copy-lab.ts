@@ -5,7 +5,8 @@ import { withWholeScript } from '../../src/cli/lab/whole-script.ts';
 import { headerHtml } from '../../src/report/pictures/header.ts';
 import { storyPlace } from '../../src/report/pictures/network/player-page.ts';
 
-// Puts the lab beside the pages, whose interactive figures load it from there, and links it to the site.
+// Puts the lab beside the pages, whose interactive figures load it from there, and links it to the
+// site.
 const lab = 'docs/public/lab';
 rmSync(lab, { recursive: true, force: true });
 for (const [path, text] of await withWholeScript(await loadLab())) {

@@ -9,8 +9,8 @@ const widthMax = 656;
 const textSizeMin = 11;
 
 /**
- * Shows each picture of ours in the theme that the reader has chosen. The picture that is not shown is not
- * loaded.
+ * Shows each picture of ours in the theme that the reader has chosen. The picture that is not shown
+ * is not loaded.
  */
 export function showFigures(md: MarkdownRenderer): void {
   const plain = md.renderer.rules.image;

@@ -1,6 +1,7 @@
 /**
- * Makes what a page refers to relative to it: then it has its style and its pictures, and leads on, when it is
- * opened from a disk. Scripts stay out there, since browsers load no modules from a disk.
+ * Makes what a page refers to relative to it: then it has its style and its pictures, and leads on,
+ * when it is opened from a disk. Scripts stay out there, since browsers load no modules from a
+ * disk.
  *
  * @param page - The path of its source from the top of the site: `guide/lab.md`.
  * @param base - Where the site lies on its server.

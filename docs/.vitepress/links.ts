@@ -5,15 +5,16 @@ import type { MarkdownRenderer } from 'vitepress';
 type BlockToken = ReturnType<MarkdownRenderer['parse']>[number];
 
 /**
- * Redirects links that leave `docs`. In the repository they lead to files; on the site, to the page of a protocol, the
- * front page or the API reference.
+ * Redirects links that leave `docs`. In the repository they lead to files; on the site, to the page
+ * of a protocol, the front page or the API reference.
  */
 export function stayInside(md: MarkdownRenderer): void {
   const plain = md.renderer.rules.link_open;
   md.renderer.rules.link_open = (tokens, index, ...more) => {
     const token = tokens[index];
     const path = token?.attrGet('href') ?? '';
-    // The page of a protocol has other headings than its README. Its report has the charts and the options.
+    // The page of a protocol has other headings than its README. Its report has the charts and the
+    // options.
     const [, spec, file = ''] = /^(?:\.\.\/)+specs\/([\w-]+)\/([^#]*)/.exec(path) ?? [];
     const report = file === '' || file === 'README.md' ? '' : '/report';
     if (spec !== undefined) token?.attrSet('href', `/protocols/${spec}${report}`);
@@ -25,8 +26,9 @@ export function stayInside(md: MarkdownRenderer): void {
 }
 
 /**
- * Links addresses in the lab, such as `#raft?n=two-candidates`, which readers of the repository have to copy, and the
- * commands that replay one. Where an address follows a title, the site links the title instead.
+ * Links addresses in the lab, such as `#raft?n=two-candidates`, which readers of the repository
+ * have to copy, and the commands that replay one. Where an address follows a title, the site links
+ * the title instead.
  */
 export function openInLab(md: MarkdownRenderer, base: string): void {
   const plain = md.renderer.rules.code_inline;
@@ -67,7 +69,9 @@ interface PageEnvironment {
   readonly path?: string;
 }
 
-/** The address in the lab of the counterexample to which a link leads: `raft/report.md#figure-8`. */
+/**
+ * The address in the lab of the counterexample to which a link leads: `raft/report.md#figure-8`.
+ */
 function runInReport(link: string, { path = '' }: PageEnvironment): string | undefined {
   const [, report, mutation] = /^([\w-]+\/report\.md)#(.+)$/.exec(link) ?? [];
   if (report === undefined || !existsSync(join(dirname(path), report))) return undefined;
@@ -94,7 +98,10 @@ function addressColumns(tokens: readonly BlockToken[]): ReadonlySet<BlockToken> 
   return found;
 }
 
-/** Links the title of an address: the cell before it, the bold text at the start of its line, or *Open in the lab*. */
+/**
+ * Links the title of an address: the cell before it, the bold text at the start of its line, or
+ * *Open in the lab*.
+ */
 function linkTitle(
   tokens: readonly BlockToken[],
   index: number,

@@ -5,8 +5,9 @@ import { iconHtml, type IconName } from '../../src/report/pictures/theme.ts';
 import { sketchOf } from './sketches.ts';
 
 /**
- * Replaces parts of pages that are plain Markdown in the repository with what only the site can show: cards, sketches,
- * icons, a quiz that answers, and a glossary whose words can be found and linked.
+ * Replaces parts of pages that are plain Markdown in the repository with what only the site can
+ * show: cards, sketches, icons, a quiz that answers, and a glossary whose words can be found and
+ * linked.
  */
 export function showParts(md: MarkdownRenderer, base: string): void {
   const lab = `${base}lab/index.html`;
@@ -26,7 +27,10 @@ export function showParts(md: MarkdownRenderer, base: string): void {
   });
 }
 
-/** The picture that `write-pages.js` has drawn for the front page. Vue leaves a computed address alone. */
+/**
+ * The picture that `write-pages.js` has drawn for the front page. Vue leaves a computed address
+ * alone.
+ */
 const still = `<span class="figure">${['light', 'dark']
   .map(
     (theme) =>
@@ -38,7 +42,10 @@ function cards(cardOf: (course: Course) => string): string {
   return `<div class="courses">${courses.map(cardOf).join('')}</div>`;
 }
 
-/** A link to the first step of a course. The lab isn't a page of VitePress, so its router must not handle the link. */
+/**
+ * A link to the first step of a course. The lab isn't a page of VitePress, so its router must not
+ * handle the link.
+ */
 function shortCard({ id, title, topic, steps: [first] }: Course, lab: string): string {
   const name = `<b>${title}${iconHtml('next')}</b><small>${topic}</small>`;
   return `<a class="card" href="${lab}${linkOfStep(first!)}" target="_self">${coursePicture(id)}${name}</a>`;
@@ -56,7 +63,10 @@ function longCard(course: Course, lab: string, { utils }: MarkdownRenderer): str
 const question =
   /^((?:- .+\n)+)\n<details><summary>Answer<\/summary>\n\n\*\*(.+)\*\*\n\n([^]+?)\n\n<\/details>(?:\n\n<details><summary>Why not the others\?<\/summary>\n\n([^]+?)\n\n<\/details>)?$/gm;
 
-/** Turns the choices of each question into radio buttons. The stylesheet shows the feedback, so no script is needed. */
+/**
+ * Turns the choices of each question into radio buttons. The stylesheet shows the feedback, so no
+ * script is needed.
+ */
 function withChoices(page: string, md: MarkdownRenderer): string {
   let number = 0;
   return page.replace(
@@ -82,7 +92,8 @@ function withChoices(page: string, md: MarkdownRenderer): string {
 /**
  * The runs that refute the wrong choices of a question.
  *
- * @param runs - A sentence and a *Watch* paragraph for each wrong choice, in order, or a single such pair for all.
+ * @param runs - A sentence and a *Watch* paragraph for each wrong choice, in order, or a single
+ *   such pair for all.
  * @param wrong - The numbers of the wrong choices, from 1.
  */
 function refutationsHtml(runs: string, wrong: readonly number[]): string {

@@ -1,6 +1,8 @@
 import type { DefaultTheme } from 'vitepress';
 
-/** The search of the site. It finds ideas first: titles, the glossary and the pages for learners. */
+/**
+ * The search of the site. It finds ideas first: titles, the glossary and the pages for learners.
+ */
 export const search: DefaultTheme.Config['search'] = {
   provider: 'local',
   options: {
@@ -16,7 +18,8 @@ export const search: DefaultTheme.Config['search'] = {
       }
       // Of the API, only names and summaries: the rest is types.
       const text = page.startsWith('reference/api/') ? source.split(/^##/m, 1).join('') : source;
-      // The lists of all lessons and protocols would be found before the pages that they list, and the quiz has answers.
+      // The lists of all lessons and protocols would be found before the pages that they list, and
+      // the quiz has answers.
       const isList = /^(?:learn|protocols)\/(?:index|quiz)\.md$/.test(page);
       return md.render(isList ? text.replace(generated, '') : text, env);
     },

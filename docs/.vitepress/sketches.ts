@@ -1,4 +1,5 @@
-// The four figures of "Why is it hard?": space-time diagrams of two processes. They show ideas; the runs are in the lab.
+// The four figures of "Why is it hard?": space-time diagrams of two processes. They show ideas; the
+// runs are in the lab.
 
 const top = 56;
 const bottom = 136;

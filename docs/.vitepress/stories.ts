@@ -19,9 +19,10 @@ const watch = /^Watch: (?:run `npx faultline lab`, and add )?`(#[^`]+)`(?: to it
 const list = fileURLToPath(new URL('../public/lab/specs.json', import.meta.url));
 
 /**
- * Plays runs on the page, each once it is visible. A paragraph such as ``Watch: `#raft?n=two-leaders` `` becomes its run.
- * The page of a protocol without such a paragraph shows its first story below its first paragraph. Links to its other
- * stories and lessons follow that paragraph.
+ * Plays runs on the page, each once it is visible. A paragraph such as ``Watch:
+ * `#raft?n=two-leaders` `` becomes its run. The page of a protocol without such a paragraph shows
+ * its first story below its first paragraph. Links to its other stories and lessons follow that
+ * paragraph.
  */
 export function playStories(md: MarkdownRenderer, base: string): void {
   const specs = existsSync(list)

@@ -9,7 +9,8 @@ import { openLink } from '../../src/traces/files/trace-link.ts';
 import { selectedNode } from '../../src/traces/simulation/run.ts';
 import type { Step } from '../../src/traces/simulation/step.ts';
 
-// Draws the moment at which the front page of the site starts. It is shown until the lab has loaded, and without scripts.
+// Draws the moment at which the front page of the site starts. It is shown until the lab has
+// loaded, and without scripts.
 const page = readFileSync('docs/index.md', 'utf8');
 const [, link = ''] = /<protocol-lab [^>]*link="([^"]+)"/.exec(page) ?? [];
 const step = selectedNode(openLink(raft, linkIn(link.replaceAll('&amp;', '&'))!).session);

@@ -2,9 +2,11 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-// Writes the pages of the site that come from the specs and from the source. They are not committed.
+// Writes the pages of the site that come from the specs and from the source. They are not
+// committed.
 const top = fileURLToPath(new URL('../..', import.meta.url));
-// With a larger young generation, the searches spend half as much of their time on garbage collection.
+// With a larger young generation, the searches spend half as much of their time on garbage
+// collection.
 const run = (program, ...words) =>
   execFileSync(process.execPath, ['--max-semi-space-size=64', program, ...words], {
     cwd: top,

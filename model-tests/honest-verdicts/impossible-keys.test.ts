@@ -1,5 +1,6 @@
 /* oxlint-disable typescript/no-explicit-any -- Types would catch these mistakes. */
-// A property that reads what can't exist, and a chart that changes a collection behind its frozen methods.
+// A property that reads what can't exist, and a chart that changes a collection behind its frozen
+// methods.
 import { checkSync, defineProtocol, monitor, observer, role, send } from 'faultline';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, emit } from 'xstate';

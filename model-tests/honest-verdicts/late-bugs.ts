@@ -10,7 +10,10 @@ type Given = { context: Record<string, number>; event: Record<string, number> };
 const isBroken = (view: View) => view.process('p').matches('broken');
 const ageOf = ({ context }: Given) => Date.now() - context.since!;
 
-/** Single processes with ticks of a second. They get the stimulus `look`, and `p` must never be `broken`. */
+/**
+ * Single processes with ticks of a second. They get the stimulus `look`, and `p` must never be
+ * `broken`.
+ */
 export function timed(charts: Readonly<Record<string, object>>, isBad = isBroken): Protocol {
   const roles = Object.entries(charts).map(([id, config]) => {
     const chart = createMachine(config as never);
@@ -50,7 +53,9 @@ function retrying(triesMax: number, last: string, entry: readonly unknown[] = []
   return stamped({ first: { entry: [counting, ...entry], after }, done: {} });
 }
 
-/** A sender gives up after some tries. The receiver answers each, and breaks if one is very late. */
+/**
+ * A sender gives up after some tries. The receiver answers each, and breaks if one is very late.
+ */
 export function lateRetry(triesMax: number, ticks: number): Protocol {
   const guard = (given: Given) => ageOf(given) >= 1000 * ticks;
   const order = [{ guard, target: 'broken' }, { actions: reply({ type: 'taken' } as never) }];

@@ -327,7 +327,10 @@ describe('a log', () => {
     expect(() => new LogFollower(modelForLogs(lamp([], { properties })))).toThrow('FL302');
   });
 
-  /** Why a ring can't be explained that needs this many unlogged timeouts, or more than the chart has. */
+  /**
+   * Why a ring can't be explained that needs this many unlogged timeouts, or more than the chart
+   * has.
+   */
   function ringAfter(needed: number, most: number) {
     const isBelow =
       (limit: number) =>

@@ -1,4 +1,7 @@
-/** Models whose bugs lie between or beyond whole ticks, and correct ones that whole ticks would blame. Each kind has two shapes. */
+/**
+ * Models whose bugs lie between or beyond whole ticks, and correct ones that whole ticks would
+ * blame. Each kind has two shapes.
+ */
 import {
   check,
   checkFaultLevels,

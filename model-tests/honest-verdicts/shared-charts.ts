@@ -1,6 +1,9 @@
 import { assign, createMachine, emit, fromPromise, sendParent, type AnyStateMachine } from 'xstate';
 
-/** Two machines that share objects: a check may take either. Their event is `go`, and their context has a number `n`. */
+/**
+ * Two machines that share objects: a check may take either. Their event is `go`, and their context
+ * has a number `n`.
+ */
 export interface SharedCharts {
   readonly chart: AnyStateMachine;
   /** A copy from `provide`, a parent that invokes `chart`, or `chart` itself. */

@@ -1,6 +1,7 @@
 /**
- * One rule for every command, asynchronous function and test helper: a limit on time, a signal or an abort ends it, with
- * its results so far. No row measures time. Its work would take hours, or it counts the steps after the stop.
+ * One rule for every command, asynchronous function and test helper: a limit on time, a signal or
+ * an abort ends it, with its results so far. No row measures time. Its work would take hours, or it
+ * counts the steps after the stop.
  */
 import { readFileSync } from 'node:fs';
 import { stop as stopEsbuild } from 'esbuild';
@@ -19,7 +20,8 @@ import { scratchProject } from './cli/support/scratch-project.ts';
 const { check, checkFaultLevels, defineProtocol, mutate, role, walk } = library;
 
 afterEach(() => vi.restoreAllMocks());
-// `documentProtocol` starts esbuild, which pings its pipe every second. A later race test in this worker would report that.
+// `documentProtocol` starts esbuild, which pings its pipe every second. A later race test in this
+// worker would report that.
 afterAll(() => stopEsbuild());
 
 /** Jumps through all numbers below 2^16, in an order that zones can't follow. */
@@ -45,7 +47,10 @@ const huge = defineProtocol({
 
 const longRun = 4000;
 
-/** A protocol whose only counterexample has `longRun` steps. `onStep` is called whenever the chart computes one. */
+/**
+ * A protocol whose only counterexample has `longRun` steps. `onStep` is called whenever the chart
+ * computes one.
+ */
 function overflowing(onStep: () => void) {
   const sender = createMachine({
     context: { sequence: 0 },

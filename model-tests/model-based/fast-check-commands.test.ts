@@ -1,5 +1,5 @@
-// Model-based testing with fast-check alone: random commands drive a class and its model, and compare the two.
-// The model is the coordinator's chart of two-phase commit.
+// Model-based testing with fast-check alone: random commands drive a class and its model, and
+// compare the two. The model is the coordinator's chart of two-phase commit.
 import * as fc from 'fast-check';
 import { coordinator } from 'faultline/specs/two-phase-commit';
 import { expect, it } from 'vitest';

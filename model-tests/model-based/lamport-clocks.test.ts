@@ -10,7 +10,8 @@ const role = 'process';
 const bug = 'ignores the timestamp of a message';
 const symptom = /clock: /;
 
-// `adapt` gives the class a network, timers and a disk, and compares it with the chart after each step.
+// `adapt` gives the class a network, timers and a disk, and compares it with the chart after each
+// step.
 const correct = () => adapt((input, host) => new LamportProcess(input, host));
 const broken = () => adapt((input, host) => new LamportProcess(input, host, bug));
 

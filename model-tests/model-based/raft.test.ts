@@ -10,7 +10,8 @@ const role = 'server';
 const bug = 'does not save its vote';
 const symptom = /votedFor/;
 
-// `adapt` gives the class a network, timers and a disk, and compares it with the chart after each step.
+// `adapt` gives the class a network, timers and a disk, and compares it with the chart after each
+// step.
 const correct = () => adapt((input, host) => new RaftServer(input, host));
 const broken = () => adapt((input, host) => new RaftServer(input, host, bug));
 

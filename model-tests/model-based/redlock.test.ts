@@ -10,7 +10,8 @@ const role = 'client';
 const bug = 'keeps the validity timer after a release';
 const symptom = /timer too many: "validity"/;
 
-// `adapt` gives the class a network, timers and a disk, and compares it with the chart after each step.
+// `adapt` gives the class a network, timers and a disk, and compares it with the chart after each
+// step.
 const correct = () => adapt((input, host) => new LockClient(input, host));
 const broken = () => adapt((input, host) => new LockClient(input, host, bug));
 

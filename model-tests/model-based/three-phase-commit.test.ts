@@ -10,7 +10,8 @@ const role = 'coordinator';
 const bug = 'aborts if an acknowledgment is missing';
 const symptom = /timeout ackTimeout/;
 
-// `adapt` gives the class a network, timers and a disk, and compares it with the chart after each step.
+// `adapt` gives the class a network, timers and a disk, and compares it with the chart after each
+// step.
 const correct = () => adapt((input, host) => new ThreePhaseCoordinator(input, host));
 const broken = () => adapt((input, host) => new ThreePhaseCoordinator(input, host, bug));
 

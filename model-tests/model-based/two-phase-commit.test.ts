@@ -10,7 +10,8 @@ const role = 'participant';
 const bug = 'does not save its yes';
 const symptom = /decisionTimeout/;
 
-// `adapt` gives the class a network, timers and a disk, and compares it with the chart after each step.
+// `adapt` gives the class a network, timers and a disk, and compares it with the chart after each
+// step.
 const correct = () => adapt((input, host) => new Participant(input, host));
 const broken = () => adapt((input, host) => new Participant(input, host, bug));
 

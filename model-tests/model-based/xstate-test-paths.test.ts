@@ -1,9 +1,13 @@
-// Model-based testing with @xstate/test alone: the library finds paths through a chart, and each path tests a class.
+// Model-based testing with @xstate/test alone: the library finds paths through a chart, and each
+// path tests a class.
 import { createTestModel } from '@xstate/test';
 import { expect, it } from 'vitest';
 import { createMachine } from 'xstate';
 
-/** A participant of two-phase commit. The library can't run timers and actions, so this chart has only the states. */
+/**
+ * A participant of two-phase commit. The library can't run timers and actions, so this chart has
+ * only the states.
+ */
 const chart = createMachine({
   initial: 'idle',
   states: {
@@ -45,20 +49,26 @@ class Participant {
   }
 }
 
-/** The planted bug: it also aborts after its yes vote, although the coordinator may have committed. */
+/**
+ * The planted bug: it also aborts after its yes vote, although the coordinator may have committed.
+ */
 class HastyParticipant extends Participant {
   override answerPeer() {
     this.abort();
   }
 }
 
-// By default, the paths skip a transition that stays in its state. With the event in the key, they take it.
+// By default, the paths skip a transition that stays in its state. With the event in the key, they
+// take it.
 const paths = createTestModel(chart, {
   serializeTransition: (_, event, before) =>
     ` via ${event?.type} from ${JSON.stringify(before?.value)}`,
 }).getShortestPaths();
 
-/** How to perform each event on the class, and what to expect of the class in each state of the chart. */
+/**
+ * How to perform each event on the class, and what to expect of the class in each state of the
+ * chart.
+ */
 function testOf(real: Participant) {
   const expectStatus = (status: Participant['status']) => () => expect(real.status).toBe(status);
   return {

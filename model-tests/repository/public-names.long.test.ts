@@ -11,7 +11,8 @@ import { repositoryRoot } from '../support/read-tree.ts';
 
 const read = (path: string) => readFileSync(join(repositoryRoot, path), 'utf8');
 
-// The lists show each change of the API. After you have made one, run this test with `--update` and commit them.
+// The lists show each change of the API. After you have made one, run this test with `--update` and
+// commit them.
 describe('The public names', () => {
   it('of the entry points are the recorded ones', async () => {
     await expect(listExports()).toMatchFileSnapshot('exported-names.txt');

@@ -28,8 +28,9 @@ describe('the repository', () => {
 });
 
 /**
- * The files that name XState's own events or actions, which any version may change, or import a function of XState by its
- * name: if a version lacks it, the program would end before it can say so.
+ * The files that name XState's own events or actions, which any version may change, or import a
+ * function of XState by its name: if a version lacks it, the program would end before it can say
+ * so.
  */
 function insideOfXState(files: readonly SourceText[]): readonly string[] {
   return files
@@ -40,8 +41,9 @@ function insideOfXState(files: readonly SourceText[]): readonly string[] {
 }
 
 /**
- * The lines of the engine that ask whether a check is that of a single machine. They must ask the policy of the process
- * what to do instead, and may not compare that policy with another or ask for its class.
+ * The lines of the engine that ask whether a check is that of a single machine. They must ask the
+ * policy of the process what to do instead, and may not compare that policy with another or ask for
+ * its class.
  */
 function asksForKindOfCheck(files: readonly SourceText[]): readonly string[] {
   const searching = /^src\/(?:engine\/(?!audit\/)|searches\/(?:symmetry|symbolic|covering)\/)/;

@@ -50,7 +50,10 @@ const recoverMsMax = 120_000;
 /** No process is killed so shortly before the end of an outage, so that all have started. */
 const calmMs = 3000;
 
-/** Lets a shop take orders while its processes are killed and its network fails, and counts the orders at the end. */
+/**
+ * Lets a shop take orders while its processes are killed and its network fails, and counts the
+ * orders at the end.
+ */
 export async function survive(trouble: Trouble): Promise<Survived> {
   const { kills, killEveryMs, outages, outageMs } = trouble;
   const folder = temporaryFolder();
@@ -171,7 +174,10 @@ class Shop {
   }
 }
 
-/** Processes connect through proxies. After an outage, old connections stay silent, as if a firewall had forgotten them. */
+/**
+ * Processes connect through proxies. After an outage, old connections stay silent, as if a firewall
+ * had forgotten them.
+ */
 async function tcpNetwork(): Promise<Network> {
   const ports = await freePorts(2 * shopProcesses.length);
   const own = new Map(shopProcesses.map((process, at) => [process as string, ports[at]]));

@@ -96,7 +96,8 @@ it('answers clients while servers crash and messages are lost, as one store woul
       expect(answers).toHaveLength(2 * round);
     }, 60_000);
   }
-  // Following takes time. During the run, it would cause timeouts, and so ever more events to follow.
+  // Following takes time. During the run, it would cause timeouts, and so ever more events to
+  // follow.
   const wrong = events.flatMap((event) => {
     const taken = follower.take(event);
     return [...(isExplained(taken) ? [] : [taken]), ...follower.violations()];

@@ -45,7 +45,10 @@ export type StoreClient = (call: Call) => Promise<Answer | string>;
 
 export const storeServers = ['server1', 'server2', 'server3'];
 
-/** The replicated store as it is deployed: three processes with TCP and files. Its clients run in this process. */
+/**
+ * The replicated store as it is deployed: three processes with TCP and files. Its clients run in
+ * this process.
+ */
 export class StoreCluster {
   readonly clients: StoreClient[] = [];
   /** The servers that have ended without being killed. */

@@ -223,7 +223,8 @@ describe('A server with a new log', () => {
     await store.start('server1');
     await until(() => store.sent('requestVote', 'server1') > 0);
     const request = store.frames.find(({ message }) => message?.type === 'requestVote')!;
-    // Its new log runs in term 1 again, and stays in it. It is a follower twice: before its nonce, and after it has joined.
+    // Its new log runs in term 1 again, and stays in it. It is a follower twice: before its nonce,
+    // and after it has joined.
     const timeouts = [50, 50];
     await store.loseLog('server1', { delays: { electionTimeout: () => timeouts.pop() ?? 1e6 } });
     await until(() => store.running.get('server1')?.state.value === 'candidate');

@@ -192,7 +192,8 @@ function embeds(few: Itf, many: Itf): boolean {
   let reachable = new Set([0]);
   for (const state of many.states) {
     const next = new Set(reachable);
-    // Several consecutive sparse states can match a single detailed state, if their variables have not changed.
+    // Several consecutive sparse states can match a single detailed state, if their variables have
+    // not changed.
     for (let at = 0; at < few.states.length; at += 1) {
       if (next.has(at) && agree(few.states[at] as Itf['states'][number], state)) next.add(at + 1);
     }

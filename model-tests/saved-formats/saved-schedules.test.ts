@@ -2,11 +2,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it, vi } from 'vitest';
 import { expectEveryInterleaving, type World } from '../../src/testing/index.ts';
 
-// Users keep schedules in their tests, so the order that a schedule gives must never change. Each program meets a rule in
-// which the formats differ.
+// Users keep schedules in their tests, so the order that a schedule gives must never change. Each
+// program meets a rule in which the formats differ.
 type Program = (world: World, note: (event: string) => void) => Promise<unknown>;
 
-/** The same choices in each format, from the oldest: at the choice with this index, the second candidate. */
+/**
+ * The same choices in each format, from the oldest: at the choice with this index, the second
+ * candidate.
+ */
 function inEachFormat(index: number): readonly (readonly number[])[] {
   const pair = [-1 - index, 1];
   return [[...Array<number>(index).fill(0), 1], pair, [...pair, 2]];
@@ -40,7 +43,8 @@ it('keeps the place of a task that polls', async () => {
     let isReady = false;
     let polls = 0;
     const ada = async () => {
-      // The reply of the second call changes, so there is no cycle, but the first call's reply repeats.
+      // The reply of the second call changes, so there is no cycle, but the first call's reply
+      // repeats.
       while (polls < 20 && !(await world.call('ready', () => isReady))) {
         await world.call('count', () => (polls += 1));
       }

@@ -62,7 +62,10 @@ const store = createMachine({
   },
 });
 
-/** A lease that can be renewed only between 12 s and 16 s. The first read of the clock comes after ten minutes. */
+/**
+ * A lease that can be renewed only between 12 s and 16 s. The first read of the clock comes after
+ * ten minutes.
+ */
 export const lease = defineProtocol({
   id: 'lease',
   roles: () => ({ store: role(store, { stimuli: ['renew'] }) }),
@@ -84,7 +87,9 @@ export function fineModel(protocol: Model['protocol'], tick = 1): Model {
   return { ...withTick(modelOf(protocol), tick), clocks: {} };
 }
 
-/** Takes some steps: labels, or the milliseconds of stretches. Undefined if a step isn't enabled. */
+/**
+ * Takes some steps: labels, or the milliseconds of stretches. Undefined if a step isn't enabled.
+ */
 export function traceOfSteps(model: Model, steps: readonly (string | number)[]): Trace | undefined {
   const system = new System(model);
   const path = [initialStates(system)[0]!];

@@ -12,10 +12,14 @@ import { specFile } from '../support/results.ts';
 import { importsOf } from '../support/spec-imports.ts';
 import { transitionsIn } from '../../specs/helpers/transitions.ts';
 
-// The first test breaks each function in the source of a core, one at a time, and expects the check to end differently.
-// The second adds an action to each transition and state of a core, and looks for it in the charts with options.
+// The first test breaks each function in the source of a core, one at a time, and expects the check
+// to end differently. The second adds an action to each transition and state of a core, and looks
+// for it in the charts with options.
 
-/** The recorded sizes that have to notice a broken function. They have no options, unless a comment says why. */
+/**
+ * The recorded sizes that have to notice a broken function. They have no options, unless a comment
+ * says why.
+ */
 const sizesOf = {
   // Only with cooperative termination does a participant answer another one.
   'two-phase-commit': ['tiny', 'small'],
@@ -33,7 +37,10 @@ const sizesOf = {
 /** Most functions show in the first states of a search, so short searches come first. */
 const stateLimits = [150, 20_000];
 
-/** The cores overwrite these fields of their initial contexts before they read them, in `follower` and in `asking`. */
+/**
+ * The cores overwrite these fields of their initial contexts before they read them, in `follower`
+ * and in `asking`.
+ */
 const resetByCore =
   /^raft\/(state|chart)\.ts.* \.(votesGranted|nextIndex|matchIndex)$|^redlock\/chart\.ts.* \.missing$/;
 
@@ -134,7 +141,9 @@ function leavesOf(value: unknown): readonly unknown[] {
     : [value];
 }
 
-/** Runs instead of the body of each function of a core. The name is the position of the function. */
+/**
+ * Runs instead of the body of each function of a core. The name is the position of the function.
+ */
 type Probe = (name: string, body: () => unknown) => unknown;
 
 type Load = (probe: Probe) => faultline.Protocol;
@@ -164,14 +173,19 @@ function recordCheck(load: Load, options: { size: string; statesMax: number }) {
   return { parts, notices };
 }
 
-/** Each field of a record is a part of its own, because an option could overwrite just one of them. */
+/**
+ * Each field of a record is a part of its own, because an option could overwrite just one of them.
+ */
 function partsOf(result: unknown): readonly string[] {
   if (result === undefined) return ['effects'];
   if (typeof result !== 'object' || result === null || Array.isArray(result)) return ['result'];
   return Object.keys(result).map((key) => `.${key}`);
 }
 
-/** A check refuses a symbol in a state or a message, and arithmetic on it throws. Dropping it goes unnoticed. */
+/**
+ * A check refuses a symbol in a state or a message, and arithmetic on it throws. Dropping it goes
+ * unnoticed.
+ */
 const poison = Symbol('poison');
 
 function spoil(body: () => unknown, part: string): unknown {
@@ -181,7 +195,10 @@ function spoil(body: () => unknown, part: string): unknown {
   return typeof result === 'boolean' ? !result : poison;
 }
 
-/** Bundles a spec, with these files edited so that they call `probe`. Each load makes new charts, so no cache is shared. */
+/**
+ * Bundles a spec, with these files edited so that they call `probe`. Each load makes new charts, so
+ * no cache is shared.
+ */
 async function bundleSpec(
   id: string,
   files: readonly string[],
@@ -211,7 +228,10 @@ async function bundleSpec(
   };
 }
 
-/** Passes the body of each function through `probe`, and adds its name to `names`. A constant rule becomes a function. */
+/**
+ * Passes the body of each function through `probe`, and adds its name to `names`. A constant rule
+ * becomes a function.
+ */
 function insertProbes(file: string, text: string, names: string[]): string {
   const source = ts.createSourceFile(file, text, ts.ScriptTarget.Latest, true);
   const print = (node: ts.Node): string => {

@@ -22,13 +22,19 @@ const otherProperties: Readonly<Record<string, string>> = {
   'vector-clocks wrong-component': 'countsEvents',
 };
 
-/** A search with fewer faults finds a counterexample sooner. The test then replays it in size `full`. */
+/**
+ * A search with fewer faults finds a counterexample sooner. The test then replays it in size
+ * `full`.
+ */
 const fewerFaults: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
   'two-phase-commit': { crashes: 1, partitioned: false },
   'three-phase-commit': { crashes: 2 },
 };
 
-/** Without accurate timeouts, four participants have too many states: a search finds no counterexample in a minute. */
+/**
+ * Without accurate timeouts, four participants have too many states: a search finds no
+ * counterexample in a minute.
+ */
 const tooLarge = 'three-phase-commit inaccurate-timeouts';
 
 const all = mainSpecs.flatMap((protocol) =>

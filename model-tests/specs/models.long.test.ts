@@ -10,7 +10,10 @@ import { textbookModels } from '../support/models.ts';
 import { readPage } from '../support/page-files.ts';
 import { importsOf } from '../support/spec-imports.ts';
 
-/** The mutations that a model shows by another property than the spec, or only with other parameters. */
+/**
+ * The mutations that a model shows by another property than the spec, or only with other
+ * parameters.
+ */
 const shownOtherwise: Readonly<Record<string, { violates?: string; parameters?: object }>> = {
   'restart-aborts': { violates: 'agreement' },
   'unilateral-commit-after-yes': { violates: 'agreement' },
@@ -23,7 +26,10 @@ const shownOtherwise: Readonly<Record<string, { violates?: string; parameters?: 
 /** These bugs only stop the progress, which a model can't ask if a message never has to arrive. */
 const hidden = ['votes-not-asked-again', 'no-heartbeats'];
 
-/** The library takes minutes to prove that their counterexamples are the shortest, so the tests of copies below plant them. */
+/**
+ * The library takes minutes to prove that their counterexamples are the shortest, so the tests of
+ * copies below plant them.
+ */
 const deep = ['figure-8', 'up-to-date-by-length'];
 
 describe.each(Object.entries(textbookModels))('The model of %s', (id, model) => {

@@ -4,7 +4,8 @@ import { withOnly } from '../support/caught.ts';
 import { textbookModels } from '../support/models.ts';
 import { resultIn } from '../support/results.ts';
 
-// These sizes of the specs have no extension that changes a step, so the model must have their recorded states.
+// These sizes of the specs have no extension that changes a step, so the model must have their
+// recorded states.
 it.each([
   ['two-phase-commit', 'tiny', { participants: 2, crashes: 1 }],
   ['three-phase-commit', 'tiny', { participants: 2, crashes: 2 }],

@@ -9,7 +9,8 @@ import { recordedMutants } from '../support/mutants.ts';
 
 it.each(smallSizes)('has the results in results.json: $protocol.id, size $size', expectSize);
 
-// Only the slow tests check the large sizes, so a commit that changes a spec must record them again.
+// Only the slow tests check the large sizes, so a commit that changes a spec must record them
+// again.
 it.each(everySpec)('has recorded the results of its present behavior: $id', ({ id }) => {
   const fix = `run \`npm run docs:update -- --record specs/${id}/\``;
   expect(recordOf(id).codeHash, fix).toBe(hashCode(specFile(id)));
@@ -36,7 +37,10 @@ it('has results for every size', () => {
   }
 });
 
-/** The properties that no mutation violates and that catch no recorded mutant, although they hold in every size. */
+/**
+ * The properties that no mutation violates and that catch no recorded mutant, although they hold in
+ * every size.
+ */
 const unbroken: Readonly<Record<string, readonly string[]>> = {
   consensus: ['validity'],
   'database-transaction': ['stability', 'refinesAtomicCommit', 'termination'],

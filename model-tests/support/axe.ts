@@ -16,7 +16,10 @@ interface Question {
   readonly without?: readonly string[];
 }
 
-/** The violations found by axe, each with its first element. Costs some 0.5 ms for each element checked. */
+/**
+ * The violations found by axe, each with its first element. Costs some 0.5 ms for each element
+ * checked.
+ */
 export async function faultsIn(page: Page, question: Question = {}): Promise<readonly string[]> {
   const { within, onlyColours = false, tags, without = [] } = question;
   const options = {

@@ -12,7 +12,10 @@ const found = [process.env.CHROMIUM, '/usr/bin/chromium-headless-shell', '/usr/b
   (path) => path !== undefined && existsSync(path),
 );
 
-/** How long to wait for a page, in milliseconds: with other tests beside it, a click may take many seconds. */
+/**
+ * How long to wait for a page, in milliseconds: with other tests beside it, a click may take many
+ * seconds.
+ */
 const busyTimeout = 120_000;
 
 /** Whether a browser for tests is installed. */
@@ -40,8 +43,8 @@ export async function openContext(
 }
 
 /**
- * Pauses the timers of all pages of a context. Call it before a page loads, or while nothing plays: the clock first
- * jumps ahead, so pending timers fire once.
+ * Pauses the timers of all pages of a context. Call it before a page loads, or while nothing plays:
+ * the clock first jumps ahead, so pending timers fire once.
  */
 export async function pauseClock(context: BrowserContext): Promise<void> {
   const nowMs = (await context.pages()[0]?.evaluate<number>('Date.now()')) ?? Date.now();
@@ -49,7 +52,10 @@ export async function pauseClock(context: BrowserContext): Promise<void> {
   await context.clock.pauseAt(nowMs + 3_600_000);
 }
 
-/** Advances a paused clock until an element exists. The page then stays as it is, however long the next action takes. */
+/**
+ * Advances a paused clock until an element exists. The page then stays as it is, however long the
+ * next action takes.
+ */
 export async function playUntil(awaited: Locator): Promise<void> {
   const deadline = Date.now() + busyTimeout;
   while ((await awaited.count()) === 0) {

@@ -13,8 +13,8 @@ import { resultIn } from './results.ts';
 import { oncePerRun } from './run-folder.ts';
 
 /**
- * The violated property of a mutation of a bundled spec, with its shortest counterexample. A run of the tests searches for it once.
- * Every test gets the trace as it is replayed from a file.
+ * The violated property of a mutation of a bundled spec, with its shortest counterexample. A run of
+ * the tests searches for it once. Every test gets the trace as it is replayed from a file.
  *
  * @throws Error if the search finds no violation.
  */
@@ -39,8 +39,8 @@ export interface Counterexample extends PropertyResult {
 }
 
 /**
- * Checks the property that a mutation violates, with the mutation's own parameters. Checking the others, too, would take
- * twice as long.
+ * Checks the property that a mutation violates, with the mutation's own parameters. Checking the
+ * others, too, would take twice as long.
  *
  * @param parameters - Parameters that override those of the mutation.
  * @returns The result for this property.
@@ -56,7 +56,8 @@ export function caughtBy(
 }
 
 /**
- * Whether a search with exactly the parameters of a size finds the violation that a mutation declares.
+ * Whether a search with exactly the parameters of a size finds the violation that a mutation
+ * declares.
  *
  * @param extraStatesMax - How far it goes beyond four times the states of the correct chart.
  */

@@ -2,8 +2,8 @@
 export interface CodeBlock {
   readonly language: string;
   /**
-   * The name of the file that it shows, given after the language or in a comment on its first line. Undefined if there
-   * is none.
+   * The name of the file that it shows, given after the language or in a comment on its first line.
+   * Undefined if there is none.
    */
   readonly name: string | undefined;
   readonly text: string;

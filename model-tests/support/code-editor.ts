@@ -1,6 +1,9 @@
 import type { Page } from 'playwright-core';
 
-/** Replaces a text in the editor of the lab by its own search, which also finds lines outside the window. */
+/**
+ * Replaces a text in the editor of the lab by its own search, which also finds lines outside the
+ * window.
+ */
 export async function replaceInEditor(page: Page, part: string, by: string): Promise<void> {
   const search = page.locator('.cm-search');
   await page.locator('.cm-content').focus();

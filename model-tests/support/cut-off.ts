@@ -5,8 +5,8 @@ type State = StateGraph['states'][number];
 /**
  * The states from which no wanted state is reachable.
  *
- * If there are none, a wanted state is reachable from everywhere. That is stronger than plain reachability, but weaker
- * than liveness, which also needs fairness.
+ * If there are none, a wanted state is reachable from everywhere. That is stronger than plain
+ * reachability, but weaker than liveness, which also needs fairness.
  *
  * Cost: visits each edge twice.
  * Source: Baier & Katoen, "Principles of Model Checking", 2008, §6.4.2: backward computation of EF.

@@ -27,7 +27,10 @@ export function established({
   };
 }
 
-/** The verdict of a search that knows only whole ticks: what happens between two ticks doesn't count. */
+/**
+ * The verdict of a search that knows only whole ticks: what happens between two ticks doesn't
+ * count.
+ */
 export function verdictInTicks(result: PropertyResult): PropertyResult['verdict'] {
   const { verdict, scope, unconfirmed } = result;
   if (unconfirmed !== undefined) return 'violated';
@@ -46,7 +49,10 @@ export function verdictOrOffer(
   return verdict === 'unknown' && (offer ?? scope) !== undefined ? 'offered' : verdict;
 }
 
-/** The options that accept the bound which a check has offered. The fields of its line are options, too. */
+/**
+ * The options that accept the bound which a check has offered. The fields of its line are options,
+ * too.
+ */
 export function acceptedBounds({ offer }: Pick<CheckResult, 'offer'>): CheckOptions {
   return runInThisContext(`({ ${offer!.line} })`) as CheckOptions;
 }

@@ -11,7 +11,10 @@ export const everySpec: readonly Protocol[] = await Promise.all(
     .map(protocolOf),
 );
 
-/** The protocols that have a size `full`, in the order of the README's table. `npm test` checks their size `tiny`. */
+/**
+ * The protocols that have a size `full`, in the order of the README's table. `npm test` checks
+ * their size `tiny`.
+ */
 export const mainSpecs: readonly Protocol[] = await Promise.all(
   [
     'two-phase-commit',

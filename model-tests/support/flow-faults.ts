@@ -3,8 +3,8 @@ import type { FlowLayout } from '#faultline/internal';
 type FlowText = FlowLayout['rows'][number]['label'];
 
 /**
- * Finds visible flaws in a picture of a message flow: labels that overlap, stick out or cross the line of a
- * role.
+ * Finds visible flaws in a picture of a message flow: labels that overlap, stick out or cross the
+ * line of a role.
  *
  * @returns One sentence per flaw.
  */

@@ -18,8 +18,8 @@ export function withObsolete(
 }
 
 /**
- * Works out from a finished search, for each role, which messages never have an effect again. Messages of a type that a
- * property has read are left out.
+ * Works out from a finished search, for each role, which messages never have an effect again.
+ * Messages of a type that a property has read are left out.
  */
 export function obsoleteInHindsight({
   system,

@@ -28,8 +28,8 @@ let strayed: string[];
 let errors: string[];
 
 /**
- * Serves the lab and starts a browser for a group of tests. Each test fails if the page has an error or sends a request
- * to another server.
+ * Serves the lab and starts a browser for a group of tests. Each test fails if the page has an
+ * error or sends a request to another server.
  *
  * @param words - The arguments of `faultline lab`.
  */
@@ -38,7 +38,10 @@ export function useLab(...words: readonly string[]): void {
   serveLab(words, { options: {}, panes: 'all' });
 }
 
-/** Like {@link useLab}, but with the panes that a student sees, and without motion, for which each click would wait. */
+/**
+ * Like {@link useLab}, but with the panes that a student sees, and without motion, for which each
+ * click would wait.
+ */
 export function useLessons(): void {
   serveLab([], { options: { reducedMotion: 'reduce' }, panes: 'tabs' });
 }
@@ -86,8 +89,9 @@ export async function opened(hash: string, options?: Options, panes?: string): P
 }
 
 /**
- * Opens the lab in a new browser context whose clock is paused, so nothing plays until the test advances the clock.
- * {@link clean} and {@link linkOf} need timers: call `page.clock.resume()` before them.
+ * Opens the lab in a new browser context whose clock is paused, so nothing plays until the test
+ * advances the clock. {@link clean} and {@link linkOf} need timers: call `page.clock.resume()`
+ * before them.
  */
 export async function openedPaused(hash: string, options?: Options, panes?: string): Promise<Page> {
   await pauseClock(await freshContext(options, panes));
@@ -99,7 +103,10 @@ export function openedAnew(hash: string, viewport = { width: 1440, height: 1000 
   return opened(hash, { reducedMotion: 'reduce', viewport }, 'tabs');
 }
 
-/** Opens the lab from disk, where the browser refuses to load modules and reports that on the console. */
+/**
+ * Opens the lab from disk, where the browser refuses to load modules and reports that on the
+ * console.
+ */
 export async function openedFromDisk(hash: string): Promise<Page> {
   const page = await newTab();
   page.on('pageerror', (error) => errors.push(String(error)));
@@ -152,7 +159,10 @@ export async function linkOf(page: Page): Promise<string> {
   return page.evaluate<string>('new Promise((done) => setTimeout(() => done(location.hash), 200))');
 }
 
-/** Lets the page itself stop the next check as soon as it begins. The check could end before a click of the test. */
+/**
+ * Lets the page itself stop the next check as soon as it begins. The check could end before a click
+ * of the test.
+ */
 export async function stopNextCheck(page: Page): Promise<void> {
   await page.evaluate(`new MutationObserver((changes, observer) => {
     const stop = [...document.querySelectorAll('#check button')].find((button) => button.textContent.includes('Stop'));
@@ -187,7 +197,10 @@ export async function draggedOnto(page: Page, selector: string, text: string): P
   await page.dispatchEvent(selector, 'drop', { dataTransfer });
 }
 
-/** Expects no accessibility violation on the page or in a part of it, and sufficient contrast in the dark theme. */
+/**
+ * Expects no accessibility violation on the page or in a part of it, and sufficient contrast in the
+ * dark theme.
+ */
 export async function clean(page: Page, within?: string): Promise<void> {
   const part = within === undefined ? {} : { within };
   expect(await faultsIn(page, part)).toEqual([]);

@@ -11,8 +11,8 @@ interface Box extends Point {
 }
 
 /**
- * Finds visible flaws in a picture of a chart: boxes that overlap, labels that cover something, lines that
- * cross boxes or texts, texts that stick out, and arrows that do not end at a state.
+ * Finds visible flaws in a picture of a chart: boxes that overlap, labels that cover something,
+ * lines that cross boxes or texts, texts that stick out, and arrows that do not end at a state.
  *
  * @returns One sentence per flaw.
  */
@@ -110,7 +110,10 @@ function endFaults(
   });
 }
 
-/** Whether a point is on the border of a state or, for a compound state, at the lower edge of its text. */
+/**
+ * Whether a point is on the border of a state or, for a compound state, at the lower edge of its
+ * text.
+ */
 function isOnBorder(point: Point, { box, header }: PlacedState): boolean {
   const touches = crosses([point, point], grown(box, 0.5));
   const isWithin = crosses([point, point], grown(box, -0.5));

@@ -33,7 +33,9 @@ function namesFolder(line: string, root: string): boolean {
   return root.split(/[\\/]/).length > 2 && line.includes(root);
 }
 
-/** Whether a line of a file has a relative path to a Markdown page above the top of the repository. */
+/**
+ * Whether a line of a file has a relative path to a Markdown page above the top of the repository.
+ */
 function leavesRepository(line: string, file: string): boolean {
   const pages = line.match(/(?<![\w./])\.\.\/[\w./-]+\.md\b/g) ?? [];
   return pages.some((page) => posix.join(posix.dirname(file), page).startsWith('../'));

@@ -2,7 +2,10 @@ import { checkSync, type Protocol } from '#faultline';
 import { expect } from 'vitest';
 import { counterexampleOf, withOnly } from './caught.ts';
 
-/** Checks the named properties in one size, and expects a shortest witness or counterexample of each length. */
+/**
+ * Checks the named properties in one size, and expects a shortest witness or counterexample of each
+ * length.
+ */
 export function expectLengths(
   protocol: Protocol,
   size: string,
@@ -19,7 +22,10 @@ export function expectLengths(
   expect(Object.fromEntries(found)).toEqual(lengths);
 }
 
-/** The length of the shortest counterexample of each mutation. The slow tests of all mutations share these searches. */
+/**
+ * The length of the shortest counterexample of each mutation. The slow tests of all mutations share
+ * these searches.
+ */
 export function lengthsOfMutations(protocol: Protocol): Readonly<Record<string, number>> {
   const names = Object.keys(protocol.mutations);
   return Object.fromEntries(

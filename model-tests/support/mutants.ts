@@ -2,8 +2,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { mutate, type MutantResult, type Protocol } from '#faultline';
 
 /**
- * The protocols whose pages count their mutants, each with the sizes at which survivors are tried again. These are small
- * sizes that exercise more of the charts.
+ * The protocols whose pages count their mutants, each with the sizes at which survivors are tried
+ * again. These are small sizes that exercise more of the charts.
  */
 export const mutatedSpecs: Readonly<Record<string, readonly string[]>> = {
   'two-phase-commit': ['patient'],
@@ -27,7 +27,10 @@ export interface RecordedMutants {
   readonly mutants: Readonly<Record<string, string>>;
 }
 
-/** An outcome as it is recorded: its kind, the size that showed it, and the property that catches the mutant. */
+/**
+ * An outcome as it is recorded: its kind, the size that showed it, and the property that catches
+ * the mutant.
+ */
 export function outcomeText({ outcome, model }: MutantResult): string {
   const by = outcome.kind === 'caught' ? `, ${outcome.property}` : '';
   return `${outcome.kind}, ${model.size}${by}`;

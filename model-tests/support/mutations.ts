@@ -24,8 +24,9 @@ export const shallowMutations = all.filter(({ steps = Infinity }) => steps <= 6)
 export const deepMutations = all.filter((one) => !shallowMutations.includes(one));
 
 /**
- * Expects a shortest counterexample of the declared length, which can be saved and replayed. Also expects a violation in the
- * size that `results.json` names for the mutation. The tests of the results verify the correct charts in that size.
+ * Expects a shortest counterexample of the declared length, which can be saved and replayed. Also
+ * expects a violation in the size that `results.json` names for the mutation. The tests of the
+ * results verify the correct charts in that size.
  */
 export async function expectCaught({ protocol, name, steps }: BundledMutation): Promise<void> {
   const found = counterexampleOf(protocol, name);
@@ -40,7 +41,10 @@ export async function expectCaught({ protocol, name, steps }: BundledMutation): 
   expect(isCaught, `in size ${size}`).toBe(true);
 }
 
-/** Whether the actions of a trace violate a property of its model, within the constraint. That saves a second search. */
+/**
+ * Whether the actions of a trace violate a property of its model, within the constraint. That saves
+ * a second search.
+ */
 export function violates(trace: Trace, property: string): boolean {
   try {
     shortenTrace(trace, property);

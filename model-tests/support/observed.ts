@@ -4,7 +4,8 @@ import { createMachine, emit, type AnyEventObject } from 'xstate';
 /**
  * The names of the monitors that some interleaving of these observations violates.
  *
- * @param scripts - For each of the processes `a`, `b` and so on, what it observes, one event per step.
+ * @param scripts - For each of the processes `a`, `b` and so on, what it observes, one event per
+ *   step.
  */
 export function violatedMonitors(
   monitors: Readonly<Record<string, Monitor>>,

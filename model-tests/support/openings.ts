@@ -3,7 +3,10 @@ import { findAnswer } from '../../src/lab/answer.ts';
 import { usualSearch } from '../../src/lab/state/worker-messages.ts';
 import { settingsFor, type Settings } from '../../src/traces/files/link.ts';
 
-/** With their default parameters, these protocols take too long for the tests. Their pages say which size was checked. */
+/**
+ * With their default parameters, these protocols take too long for the tests. Their pages say which
+ * size was checked.
+ */
 const sizes: Readonly<Record<string, string>> = {
   'etcd-kv': 'tiny',
   'multi-paxos': 'tiny',
@@ -11,12 +14,17 @@ const sizes: Readonly<Record<string, string>> = {
   'two-phase-commit': 'tiny',
 };
 
-/** The pages of these protocols open with a variant. The first question about blocking is why participants don't ask each other. */
+/**
+ * The pages of these protocols open with a variant. The first question about blocking is why
+ * participants don't ask each other.
+ */
 const variants: Readonly<Record<string, Settings['parameters']>> = {
   'two-phase-commit': { cooperative: 'true' },
 };
 
-/** Checks whether a bundled protocol can go wrong, as the lab does. Its page opens with this answer. */
+/**
+ * Checks whether a bundled protocol can go wrong, as the lab does. Its page opens with this answer.
+ */
 export async function openingOf(protocol: Protocol) {
   const size = sizes[protocol.id];
   const question = { statesMax: usualSearch.statesMax };

@@ -2,8 +2,8 @@ import type { CheckRun } from '#faultline';
 import { Exchanges, storedSlots } from '#faultline/internal';
 
 /**
- * Counts the classes of states that differ only by a permutation of symmetric processes, by taking every image of every
- * state of a search without symmetry.
+ * Counts the classes of states that differ only by a permutation of symmetric processes, by taking
+ * every image of every state of a search without symmetry.
  *
  * @param queues - The paths of lists in which the order of processes matters.
  */

@@ -9,8 +9,9 @@ type View = ViewOf<typeof roles>;
 const { refines } = propertiesFor<typeof roles>();
 
 /**
- * Raft, with the refinement of a replicated group as its only property. The log of the group is the longest one
- * applied by any server. Its leader is the server elected in the newest term, as long as it leads.
+ * Raft, with the refinement of a replicated group as its only property. The log of the group is the
+ * longest one applied by any server. Its leader is the server elected in the newest term, as long
+ * as it leads.
  */
 export const raftGroup: Protocol = {
   ...raft,

@@ -9,14 +9,19 @@ export interface SizeResult extends Partial<Findings> {
   readonly distinct: number;
   readonly generated: number;
   readonly depth: number;
-  /** CPU time of the whole command when it was recorded, as a hint of its cost. The README shows it for size `full`. */
+  /**
+   * CPU time of the whole command when it was recorded, as a hint of its cost. The README shows it
+   * for size `full`.
+   */
   readonly cpuSeconds: number;
 }
 
 /** The part of the results that is recorded only for sizes of which a page or a test shows it. */
 export interface Findings {
   readonly properties: Readonly<Record<string, Outcome>>;
-  /** The parts of the charts, messages and faults that no step used, such as `server: state down`. */
+  /**
+   * The parts of the charts, messages and faults that no step used, such as `server: state down`.
+   */
   readonly unexercised: readonly string[];
 }
 
@@ -31,8 +36,8 @@ export interface Outcome {
 export type Results = Readonly<Record<string, SizeResult>>;
 
 /**
- * Reads `results.json` of a protocol, which `npm run docs:update -- --record` writes. If a count changes, the behavior
- * of the spec has changed.
+ * Reads `results.json` of a protocol, which `npm run docs:update -- --record` writes. If a count
+ * changes, the behavior of the spec has changed.
  *
  * @returns No sizes for a protocol that was never checked.
  */
@@ -50,7 +55,10 @@ export interface Recorded {
   readonly caughtIn?: CatchingSizes;
   /** The verdicts and doubts of each size. The pages of the site show them. */
   readonly verdicts?: Readonly<Record<string, RecordedVerdicts>>;
-  /** The answer with which the protocol's page in the lab opens. `npm run docs:update -- --answer` writes only this. */
+  /**
+   * The answer with which the protocol's page in the lab opens. `npm run docs:update -- --answer`
+   * writes only this.
+   */
   readonly opening?: object;
 }
 
@@ -66,8 +74,8 @@ export function specFile(spec: string): string {
 }
 
 /**
- * The options with which a size is recorded. The plain search has exact counts, but never finishes with real durations. Size
- * `full` is recorded as the README's command checks it.
+ * The options with which a size is recorded. The plain search has exact counts, but never finishes
+ * with real durations. Size `full` is recorded as the README's command checks it.
  */
 export function optionsFor(size: string): { readonly size: string; readonly search?: 'auto' } {
   return size === 'real' || size === 'full' ? { size, search: 'auto' } : { size };

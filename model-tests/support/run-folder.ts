@@ -3,7 +3,10 @@ import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-/** Vitest calls this before the first test, and the returned function after the last. `.ci/run` has one folder for all of its jobs. */
+/**
+ * Vitest calls this before the first test, and the returned function after the last. `.ci/run` has
+ * one folder for all of its jobs.
+ */
 export function setup(): (() => void) | undefined {
   if (process.env.FAULTLINE_TEST_FOLDER !== undefined) return undefined;
   const folder = mkdtempSync(join(tmpdir(), 'faultline-tests-'));
@@ -16,7 +19,10 @@ export function inRunFolder(name: string): string {
   return join(process.env.FAULTLINE_TEST_FOLDER!, name);
 }
 
-/** Computes a value for the first test of a run that needs it. Every test gets a copy that has been through JSON. */
+/**
+ * Computes a value for the first test of a run that needs it. Every test gets a copy that has been
+ * through JSON.
+ */
 export function oncePerRun<Value>(name: string, compute: () => Value): Value {
   const file = inRunFolder(`${name}.json`);
   if (!existsSync(file)) {

@@ -10,8 +10,9 @@ export function searched(protocol: Protocol, options: CheckOptions = {}): CheckR
 }
 
 /**
- * Expects a reduced search to have the verdicts of the plain one, and traces that replay as saved files do. They must
- * have the same lengths, except those of deadlocks and cycles, which also deliver obsolete messages.
+ * Expects a reduced search to have the verdicts of the plain one, and traces that replay as saved
+ * files do. They must have the same lengths, except those of deadlocks and cycles, which also
+ * deliver obsolete messages.
  */
 export function expectSameFindings(reduced: CheckResult, plain: CheckResult): void {
   const isCompared = (name: string) => {

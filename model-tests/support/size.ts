@@ -25,7 +25,10 @@ export const smallSizes = all
 /** All other sizes. */
 export const largeSizes = all.filter((one) => ![...mainSizes, ...smallSizes].includes(one));
 
-/** Expects the recorded results for a protocol in a size, and no violation that the protocol doesn't declare. */
+/**
+ * Expects the recorded results for a protocol in a size, and no violation that the protocol doesn't
+ * declare.
+ */
 export function expectSize({
   protocol,
   size,

@@ -1,4 +1,7 @@
-/** A text file of the repository. Checks use only this data and never the disk, so they also run on made-up files. */
+/**
+ * A text file of the repository. Checks use only this data and never the disk, so they also run on
+ * made-up files.
+ */
 export interface SourceText {
   /** Path from the root of the repository, with `/` between folders. */
   readonly path: string;

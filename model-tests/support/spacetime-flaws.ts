@@ -39,12 +39,16 @@ export async function flawsOf(
   });
 }
 
-/** Finds overlapping texts, texts and arrows outside the page, and chips that are not on their lane. */
+/**
+ * Finds overlapping texts, texts and arrows outside the page, and chips that are not on their lane.
+ */
 export function flawsOfPage(page: Spacetime): readonly string[] {
   return [...collisions(page), ...outside(page), ...wideChips(page)];
 }
 
-/** The smallest model. With faults, messages can be lost and duplicated, and processes can crash. */
+/**
+ * The smallest model. With faults, messages can be lost and duplicated, and processes can crash.
+ */
 function simulationOf(protocol: Protocol, hasFaults: boolean): Simulation {
   const model = modelOf(protocol, { size: 'tiny' });
   if (!hasFaults) return new Simulation(model);
@@ -133,7 +137,10 @@ function wideChips({ lanes, happenings, gap }: Spacetime): readonly string[] {
   });
 }
 
-/** Finds arrows that do not start where their message was sent, or do not end where it was delivered. */
+/**
+ * Finds arrows that do not start where their message was sent, or do not end where it was
+ * delivered.
+ */
 function strayArrows({ arrows, rows, lanes, body }: Spacetime, trace: Trace): readonly string[] {
   const laneOf = (process: string) => lanes.find((lane) => lane.process === process)?.x;
   const arrived = arrows.filter(({ end }) => end === 'received').map(({ endsIn }) => endsIn);

@@ -3,7 +3,10 @@ import { settingsIn } from '../../src/docgen/readme-figures.ts';
 import type { FaultKind } from '../../src/protocol/faults.ts';
 import { choicesOf } from '../../src/traces/files/link.ts';
 
-/** The rows of the table "What does it survive?": every fault that the command offers, with the usual options for it. */
+/**
+ * The rows of the table "What does it survive?": every fault that the command offers, with the
+ * usual options for it.
+ */
 export const faultRows = {
   none: { title: 'none', flags: '', kind: undefined },
   crash: { title: 'a crash for good', flags: '--crashes 1 --no-restart', kind: 'crash' },
@@ -34,11 +37,18 @@ export const faultRows = {
 /** The name of a row. */
 export type FaultRow = keyof typeof faultRows;
 
-/** What a protocol survives according to its sources. Each spec has one in `results/survival.ts`. */
+/**
+ * What a protocol survives according to its sources. Each spec has one in `results/survival.ts`.
+ */
 export interface Survival {
-  /** The options of `faultline check` for a small model without faults. Those of a row override them. */
+  /**
+   * The options of `faultline check` for a small model without faults. Those of a row override
+   * them.
+   */
   readonly flags: string;
-  /** The options for a second check of each row, for the properties that the first one doesn't ask. */
+  /**
+   * The options for a second check of each row, for the properties that the first one doesn't ask.
+   */
   readonly moreFlags?: string;
   readonly rows: Readonly<Record<FaultRow, ExpectedRow | InapplicableRow>>;
 }
@@ -51,7 +61,10 @@ export interface ExpectedRow {
   readonly title?: string;
   /** The properties that are violated, besides those of the row `none`. All others hold. */
   readonly breaks: readonly string[];
-  /** The properties that the fault breaks only in a model that is too large for the table. They aren't listed as holding. */
+  /**
+   * The properties that the fault breaks only in a model that is too large for the table. They
+   * aren't listed as holding.
+   */
   readonly breaksLarger?: readonly string[];
   /** The reason, in a sentence or two. A violation needs one, with its source if there is one. */
   readonly because?: string;
@@ -69,7 +82,10 @@ export async function survivalOf({ id }: Protocol): Promise<Survival> {
   return ((await import(href)) as { survival: Survival }).survival;
 }
 
-/** The options of `faultline check` for a row. An option that the row sets is left out of the common ones. */
+/**
+ * The options of `faultline check` for a row. An option that the row sets is left out of the common
+ * ones.
+ */
 export function flagsOf(survival: Survival, name: FaultRow, moreFlags = ''): string {
   const { flags = faultRows[name].flags } = survival.rows[name] as ExpectedRow;
   const options = ` ${survival.flags} ${flags} ${moreFlags}`.split(' --').slice(1);
@@ -100,7 +116,10 @@ export function checkWithFlags(protocol: Protocol, flags: string): Promise<Check
   return check(protocol, { ...choices, keepGoing: true, statesMax: 5_000_000 });
 }
 
-/** How the result of a row differs from what the sources say. A goal that would fail the check is a difference, too. */
+/**
+ * How the result of a row differs from what the sources say. A goal that would fail the check is a
+ * difference, too.
+ */
 export function wrongCells(
   { rows }: Survival,
   name: FaultRow,
@@ -109,7 +128,8 @@ export function wrongCells(
   const { breaks, because } = rows[name] as ExpectedRow;
   const always = name === 'none' ? [] : (rows.none as ExpectedRow).breaks;
   const wrong = properties.filter(({ name: property, kind, verdict, expected, unconfirmed }) => {
-    // With drift, ticks can't prove that a goal is out of reach, but they agree with a spec that expects so.
+    // With drift, ticks can't prove that a goal is out of reach, but they agree with a spec that
+    // expects so.
     if (kind === 'reachable' && unconfirmed) return expected !== 'violated';
     if (verdict === 'unknown') return true;
     if (kind === 'reachable') return verdict === 'violated' && expected !== 'violated';

@@ -18,10 +18,12 @@ interface Node {
 }
 
 /**
- * Lists ways to solve a task, each up to the first state that reaches the goal. It tries all moves, including failures.
+ * Lists ways to solve a task, each up to the first state that reaches the goal. It tries all moves,
+ * including failures.
  *
- * A search from the start would not get to the end of a long task. So a breadth-first search starts at each step of the
- * author's solution, and visits up to `statesMax` states. The list is complete only for a task with fewer states.
+ * A search from the start would not get to the end of a long task. So a breadth-first search starts
+ * at each step of the author's solution, and visits up to `statesMax` states. The list is complete
+ * only for a task with fewer states.
  */
 export function* listSolutions(
   { protocol, lesson }: { readonly protocol: Protocol; readonly lesson: Lesson },

@@ -7,7 +7,10 @@ import type { Protocol } from '../../src/protocol/protocol.ts';
 import type { AsyncCheckOptions } from '../../src/searches/options.ts';
 import type { CheckResult } from '../../src/check/result.ts';
 
-/** Like `checkSync`, for the tests of the searches that decide where zones can't. `omitted` names further searches. */
+/**
+ * Like `checkSync`, for the tests of the searches that decide where zones can't. `omitted` names
+ * further searches.
+ */
 export function checkWithoutZones(
   protocol: Protocol,
   options: AsyncCheckOptions = {},

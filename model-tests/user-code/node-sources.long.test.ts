@@ -1,4 +1,5 @@
-// Every name that Node offers for time and randomness is classified here, so that a new one fails a test.
+// Every name that Node offers for time and randomness is classified here, so that a new one fails a
+// test.
 import { checkSync, defineProtocol, program, role } from 'faultline';
 import { expectNoViolation } from 'faultline/testing';
 import { execFileSync } from 'node:child_process';
@@ -43,16 +44,23 @@ const controlled: Record<string, () => unknown> = {
   'globalThis.setTimeout': () => void setTimeout(() => {}),
 };
 
-/** A chart's step refuses these. A program gets the real values, which its replay notices if they matter (FL220). */
+/**
+ * A chart's step refuses these. A program gets the real values, which its replay notices if they
+ * matter (FL220).
+ */
 const refused = words(`
   crypto.encapsulate crypto.generateKey crypto.generateKeySync crypto.generateKeyPair crypto.generateKeyPairSync
   crypto.generatePrime crypto.generatePrimeSync os.cpus os.freemem os.loadavg process.availableMemory process.cpuUsage
   process.memoryUsage process.resourceUsage process.threadCpuUsage performance.measure globalThis.fetch
 `);
 
-/** The other names, by their holder. They give a step nothing that varies, or only through one of the reasons below. */
+/**
+ * The other names, by their holder. They give a step nothing that varies, or only through one of
+ * the reasons below.
+ */
 const others: Record<string, readonly string[]> = {
-  // `Event`, `File` and the performance entries stamp their objects. The holders of sources have their own rows.
+  // `Event`, `File` and the performance entries stamp their objects. The holders of sources have
+  // their own rows.
   globalThis: words(`
     AbortController AbortSignal AggregateError Array ArrayBuffer AsyncDisposableStack Atomics BigInt BigInt64Array
     BigUint64Array Blob Boolean BroadcastChannel Buffer ByteLengthQueuingStrategy CloseEvent CompressionStream
@@ -101,7 +109,8 @@ const others: Record<string, readonly string[]> = {
   `),
   // `subtle` only returns promises, which a step can't wait for.
   webcrypto: ['subtle'],
-  // Some signatures, paddings and key exchanges differ in their bytes, but not in what they verify or decrypt to.
+  // Some signatures, paddings and key exchanges differ in their bytes, but not in what they verify
+  // or decrypt to.
   crypto: words(`
     Certificate Cipheriv Decipheriv DiffieHellman DiffieHellmanGroup ECDH Hash Hmac KeyObject Sign Verify
     X509Certificate argon2 argon2Sync checkPrime checkPrimeSync constants createCipheriv createDecipheriv

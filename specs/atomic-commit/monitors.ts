@@ -7,12 +7,15 @@ type Voted = Received<{ readonly type: 'voted'; readonly vote: 'yes' | 'no' }>;
 type Decided = Received<{ readonly type: 'decided'; readonly decision: 'commit' | 'abort' }>;
 
 /**
- * The safety properties of atomic commit, for one transaction of any implementation. Its processes observe:
+ * The safety properties of atomic commit, for one transaction of any implementation. Its processes
+ * observe:
  *
- * - `{ type: 'voted', vote: 'yes' | 'no' }`, at the participant, before it sends the vote. Its first vote counts.
+ * - `{ type: 'voted', vote: 'yes' | 'no' }`, at the participant, before it sends the vote. Its
+ *   first vote counts.
  * - `{ type: 'decided', decision: 'commit' | 'abort' }`, at any process.
  *
- * A missing or invalid field is an error. BT is Babaoglu & Toueg 1993; BHG is Bernstein, Hadzilacos & Goodman 1987.
+ * A missing or invalid field is an error. BT is Babaoglu & Toueg 1993; BHG is Bernstein, Hadzilacos
+ * & Goodman 1987.
  *
  * @param options - `participants` is the number of processes that vote, at least 1.
  * @throws FaultlineError `FL108` for an invalid option.
@@ -65,7 +68,8 @@ const votes = (participants: number) =>
       voted: ({ voted }, observation: Voted) => {
         checkVoted(observation);
         const { from, vote } = observation;
-        // Only the first vote counts. A participant that has committed and forgotten may refuse a duplicate request.
+        // Only the first vote counts. A participant that has committed and forgotten may refuse a
+        // duplicate request.
         return Object.hasOwn(voted, from) ? {} : { voted: { ...voted, [from]: vote } };
       },
       decided: ({ voted }, observation: Decided) => {

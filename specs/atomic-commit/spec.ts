@@ -67,7 +67,8 @@ const participantRegion = (participant: string) =>
   });
 
 /**
- * A whole transaction: its outcome, and a region for each participant that says whether it has decided.
+ * A whole transaction: its outcome, and a region for each participant that says whether it has
+ * decided.
  *
  * Source: Babaoglu & Toueg 1993, AC1 and AC4, as a chart.
  */
@@ -83,8 +84,8 @@ const transaction = (participants: readonly string[]) =>
   });
 
 /**
- * Maps a transaction to a state of atomic commit, for protocols that refine it. The outcome is the first decision in
- * any log.
+ * Maps a transaction to a state of atomic commit, for protocols that refine it. The outcome is the
+ * first decision in any log.
  */
 export function atomicCommitState(transaction: Transaction): AbstractState {
   const { participants } = transaction;
@@ -104,7 +105,8 @@ const parameters = {
 };
 
 /**
- * One process stands for the whole transaction. Choices and decisions are stimuli, because no process makes them here.
+ * One process stands for the whole transaction. Choices and decisions are stimuli, because no
+ * process makes them here.
  */
 export const roles = ({ participants }: ValuesOf<typeof parameters>) => {
   const ids = processIds('participant', participants);
@@ -131,9 +133,11 @@ function decidedIn(view: View): readonly string[] {
 }
 
 /**
- * Atomic commit without messages, logs or failures: one outcome for all, chosen once and never changed.
+ * Atomic commit without messages, logs or failures: one outcome for all, chosen once and never
+ * changed.
  *
- * Left out: the reason for the outcome. The properties `commitValidity` and `abortValidity` of a protocol cover it.
+ * Left out: the reason for the outcome. The properties `commitValidity` and `abortValidity` of a
+ * protocol cover it.
  */
 export const atomicCommit = defineProtocol({
   id: 'atomic-commit',

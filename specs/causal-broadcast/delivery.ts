@@ -19,8 +19,8 @@ export function firstDeliverable(
 }
 
 /**
- * Whether a message is the next one of its sender, and every message that its sender had delivered is delivered here,
- * too.
+ * Whether a message is the next one of its sender, and every message that its sender had delivered
+ * is delivered here, too.
  *
  * Source: Birman, Schiper & Stephenson 1991, §5.1, rule 2.
  */
@@ -33,7 +33,9 @@ export function isNextOfSender(clock: VectorClock, message: Buffered): boolean {
   return numberOf(message) === countOf(clock, message.from) + 1;
 }
 
-/** Whether all messages of other processes that the sender had delivered are delivered here, too. */
+/**
+ * Whether all messages of other processes that the sender had delivered are delivered here, too.
+ */
 export function knowsOthers(clock: VectorClock, message: Buffered): boolean {
   return Object.entries(message.clock).every(
     ([id, count]) => id === message.from || count <= countOf(clock, id),

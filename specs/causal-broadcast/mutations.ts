@@ -8,8 +8,9 @@ import type { process, roles } from './spec.ts';
 /**
  * Bugs in the delivery condition of causal broadcast, and in what it relies on.
  *
- * The parameters are the smallest that show each bug. A broadcast, the arrival of a message and its duplication are one
- * step each. A message that can be delivered on arrival is delivered in the same step.
+ * The parameters are the smallest that show each bug. A broadcast, the arrival of a message and its
+ * duplication are one step each. A message that can be delivered on arrival is delivered in the
+ * same step.
  */
 export const mutations = {
   'no-delay': {

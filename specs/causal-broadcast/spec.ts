@@ -152,12 +152,14 @@ type Messages = Readonly<Record<ProcessId, readonly number[]>>;
 type Known = Readonly<Record<ProcessId, Messages>>;
 
 /**
- * Detects a message that is delivered before one that happened before it. It doesn't use the clocks.
+ * Detects a message that is delivered before one that happened before it. It doesn't use the
+ * clocks.
  *
- * One message happened before another if the sender of the second had broadcast or delivered the first one.
+ * One message happened before another if the sender of the second had broadcast or delivered the
+ * first one.
  *
- * Source: Birman, Schiper & Stephenson 1991, the definition of causal delivery; Cachin, Guerraoui & Rodrigues 2011,
- * §3.9.
+ * Source: Birman, Schiper & Stephenson 1991, the definition of causal delivery; Cachin, Guerraoui &
+ * Rodrigues 2011, §3.9.
  */
 const causalDelivery = observer<{
   readonly known: Known;
@@ -267,8 +269,8 @@ function isAhead(one: Process, other: Process): boolean {
 }
 
 /**
- * Causal broadcast: no process delivers a reply before the message it replies to. Vector clocks show which messages are
- * missing.
+ * Causal broadcast: no process delivers a reply before the message it replies to. Vector clocks
+ * show which messages are missing.
  */
 export const causalBroadcast = defineProtocol({
   id: 'causal-broadcast',
@@ -289,7 +291,8 @@ export const causalBroadcast = defineProtocol({
   network: ({ duplicates }) => ({ order: 'unordered', duplication: { max: duplicates } }),
   // A process can crash during a broadcast, so that only some processes get the message.
   faults: ({ crashes }) => ({ crash: { max: crashes, cutsBroadcast: true } }),
-  // Liveness properties of causal broadcast, and situations that can occur. Monitors check each delivery.
+  // Liveness properties of causal broadcast, and situations that can occur. Monitors check each
+  // delivery.
   properties: ({ reachable, deadlockFree, leadsTo }) => ({
     allDeliver: leadsTo(
       'every message broadcast or delivered by one process is eventually delivered by all processes that are up',

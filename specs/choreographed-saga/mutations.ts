@@ -3,8 +3,8 @@ import { assign } from 'xstate';
 import type { roles } from './spec.ts';
 
 /**
- * Bugs in a choreographed saga. The parameters are the smallest that show each bug. A stimulus, a delivery and a crash
- * are one step each.
+ * Bugs in a choreographed saga. The parameters are the smallest that show each bug. A stimulus, a
+ * delivery and a crash are one step each.
  */
 export const mutations = {
   'no-outbox': {

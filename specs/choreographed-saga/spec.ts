@@ -7,10 +7,11 @@ import { looks, sentences } from './lab/looks.ts';
 import { mutations } from './mutations.ts';
 
 /**
- * A service in a saga without an orchestrator. After its step, it asks the next service to execute its own. If the step
- * fails or is compensated, it asks the previous service to compensate.
+ * A service in a saga without an orchestrator. After its step, it asks the next service to execute
+ * its own. If the step fails or is compensated, it asks the previous service to compensate.
  *
- * Source: Richardson 2018, §4.2 (choreography); Garcia-Molina & Salem 1987 (steps and their compensation).
+ * Source: Richardson 2018, §4.2 (choreography); Garcia-Molina & Salem 1987 (steps and their
+ * compensation).
  */
 const service = setup({
   types: {
@@ -99,7 +100,10 @@ function all(view: View, entry: Entry): boolean {
   return view.all('service').every(({ context }) => context.entry === entry);
 }
 
-/** A saga without an orchestrator. The message broker loses nothing, but can deliver messages more than once. */
+/**
+ * A saga without an orchestrator. The message broker loses nothing, but can deliver messages more
+ * than once.
+ */
 export const choreographedSaga = defineProtocol({
   id: 'choreographed-saga',
   title: 'Choreographed saga',

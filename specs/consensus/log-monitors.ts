@@ -120,13 +120,15 @@ const stateMachines = observer<{ readonly applied: readonly unknown[] }>(
 );
 
 /**
- * Properties of the whole history, for any protocol that replicates a log with a leader. Its servers observe:
+ * Properties of the whole history, for any protocol that replicates a log with a leader. Its
+ * servers observe:
  *
  * - `{ type: 'elected', term, log }`, when they win an election.
- * - `{ type: 'applied', term, entries }`, with their current term and all applied entries, from the start of the log.
+ * - `{ type: 'applied', term, entries }`, with their current term and all applied entries, from the
+ *   start of the log.
  *
- * Entries are compared as data: by `term` and `command` if they have a `command`, and otherwise as a whole. It is an
- * error if a field that a monitor needs is missing or invalid.
+ * Entries are compared as data: by `term` and `command` if they have a `command`, and otherwise as
+ * a whole. It is an error if a field that a monitor needs is missing or invalid.
  *
  * OO is Ongaro & Ousterhout 2014.
  */

@@ -52,7 +52,9 @@ const parameters = {
   values: integer({ min: 1, max: 9, default: 2, says: 'how many values may be chosen' }),
 };
 
-/** One process stands for the whole log. Choices are stimuli, because no process makes them here. */
+/**
+ * One process stands for the whole log. Choices are stimuli, because no process makes them here.
+ */
 export const roles = ({ slots, values }: ValuesOf<typeof parameters>) => ({
   log: role(log, {
     input: { slots },
@@ -75,10 +77,11 @@ function choices(slots: number, values: readonly string[]): readonly Slots[] {
 const chosenIn = (view: ViewOf<typeof roles>) => view.process('log').context.chosen;
 
 /**
- * Consensus: for each slot of a log, at most one value is chosen, forever. Paxos and Raft implement it.
+ * Consensus: for each slot of a log, at most one value is chosen, forever. Paxos and Raft implement
+ * it.
  *
- * Differs: the source has only one slot. A step can fill several slots, because one message can report several entries
- * of a log.
+ * Differs: the source has only one slot. A step can fill several slots, because one message can
+ * report several entries of a log.
  */
 export const consensus = defineProtocol({
   id: 'consensus',
@@ -151,8 +154,8 @@ export function valueNames(count: number): readonly string[] {
  * Maps chosen values to a state of consensus, for protocols that refine it.
  *
  * @param slots - The number of slots, as in the parameters of `consensus`.
- * @param chosenFor - Returns the values chosen for a slot, possibly with duplicates. The first slot is 1. If the values
- * differ, consensus has no such state, so the refinement is violated.
+ * @param chosenFor - Returns the values chosen for a slot, possibly with duplicates. The first slot
+ *   is 1. If the values differ, consensus has no such state, so the refinement is violated.
  *
  * @example
  * refines('it is consensus', consensus, (view) => chosenLog(1, () => valuesChosenIn(view)))

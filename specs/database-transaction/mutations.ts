@@ -5,8 +5,9 @@ import type { roles } from './spec.ts';
 /**
  * Bugs in the distributed transaction.
  *
- * The parameters are the smallest that show each bug. `steps` is the length of a shortest counterexample: a stimulus, a
- * delivery, the replication of an entry, a timeout, and the loss and election of a leader are one step each.
+ * The parameters are the smallest that show each bug. `steps` is the length of a shortest
+ * counterexample: a stimulus, a delivery, the replication of an entry, a timeout, and the loss and
+ * election of a leader are one step each.
  */
 export const mutations = {
   'decision-before-replication': {

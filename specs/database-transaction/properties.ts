@@ -30,8 +30,8 @@ interface Executed {
 }
 
 /**
- * Whether the reads and writes match some serial order, in which each transaction comes after all those known to be
- * committed when it began.
+ * Whether the reads and writes match some serial order, in which each transaction comes after all
+ * those known to be committed when it began.
  *
  * Cost: tries every order, which is fine for a few transactions.
  * Source: Papadimitriou, "The serializability of concurrent database updates", JACM 26(4), 1979.
@@ -99,16 +99,17 @@ const { invariant, stepInvariant, reachable, refines, deadlockFree, leadsTo } =
   propertiesFor<typeof roles>();
 
 /**
- * A message of each kind eventually arrives if it is sent repeatedly, timers fire, and pauses end. There is no assumption about
- * lost leaders.
+ * A message of each kind eventually arrives if it is sent repeatedly, timers fire, and pauses end.
+ * There is no assumption about lost leaders.
  */
 const fair = [...deliveries, weak('timeout'), weak('resume')];
 
 /**
  * What the database guarantees, and situations that can occur.
  *
- * BT is Babaoglu & Toueg 1993, BHG is Bernstein, Hadzilacos & Goodman 1987, chapter 7. These properties hold for every transaction. The log of a lost leader counts,
- * because its group still has it.
+ * BT is Babaoglu & Toueg 1993, BHG is Bernstein, Hadzilacos & Goodman 1987, chapter 7. These
+ * properties hold for every transaction. The log of a lost leader counts, because its group still
+ * has it.
  */
 export const properties = {
   agreement: invariant(
@@ -214,7 +215,8 @@ export const properties = {
     { source: 'BHG §7.4', needs: ['crash'] },
   ),
 
-  // All shards have voted. So a vote request that is still in flight comes from a newer leader without a decision.
+  // All shards have voted. So a vote request that is still in flight comes from a newer leader
+  // without a decision.
   canCommitAfterLoss: reachable(
     'every transaction commits at every shard, although a leader was lost after it had requested votes',
     (view) =>
@@ -254,7 +256,10 @@ function transactionIn(view: View, id: ProcessId): Transaction {
   };
 }
 
-/** The committed transactions with their reads and writes, even if some shards don't know the decision yet. */
+/**
+ * The committed transactions with their reads and writes, even if some shards don't know the
+ * decision yet.
+ */
 function executionIn(view: View): readonly Executed[] {
   return view
     .all('coordinator')

@@ -29,7 +29,10 @@ import { looks, sentences } from './lab/looks.ts';
 import { mutations } from './mutations.ts';
 import { monitors, properties } from './properties.ts';
 
-/** A version of the data is named after the transaction that wrote it. The first version has no name. */
+/**
+ * A version of the data is named after the transaction that wrote it. The first version has no
+ * name.
+ */
 export type Version = ProcessId | null;
 
 /** What the log of a shard contains about one transaction. */
@@ -44,7 +47,10 @@ type Read = { readonly type: 'read' };
 /** The reply to a read: all versions up to the newest one. */
 type Value = { readonly type: 'value'; readonly versions: readonly ProcessId[] };
 
-/** Observed: the client of a coordinator has requested the transaction, or is told that it has committed. */
+/**
+ * Observed: the client of a coordinator has requested the transaction, or is told that it has
+ * committed.
+ */
 export interface TransactionObserved {
   readonly type: 'began' | 'committed';
 }
@@ -57,16 +63,18 @@ function observe(type: TransactionObserved['type']) {
 const neverForgotten = { on: { ack: undefined }, always: undefined };
 
 /**
- * The leader of the group that coordinates a transaction. It is the coordinator of two-phase commit with a replicated
- * log. A decision counts once a majority of the group has stored it, which takes time.
+ * The leader of the group that coordinates a transaction. It is the coordinator of two-phase commit
+ * with a replicated log. A decision counts once a majority of the group has stored it, which takes
+ * time.
  *
- * If a shard asks before there is a decision, the coordinator decides to abort, and replies only when this decision is
- * replicated.
+ * If a shard asks before there is a decision, the coordinator decides to abort, and replies only
+ * when this decision is replicated.
  *
  * Source: Gray & Lamport 2006, §4; Corbett et al. 2012, §4.2.1.
  */
 const coordinator = alterChart(twoPhaseCoordinator, {
-  // Without a decision, a new leader starts again when the client retries, and aborts when a shard asks.
+  // Without a decision, a new leader starts again when the client retries, and aborts when a shard
+  // asks.
   context: ({
     input: { participants, recovered },
   }: {
@@ -87,7 +95,8 @@ const coordinator = alterChart(twoPhaseCoordinator, {
         { target: 'init' },
       ],
     },
-    // The leader has no record of the transaction. A shard that asks still holds a lock, so the coordinator aborts.
+    // The leader has no record of the transaction. A shard that asks still holds a lock, so the
+    // coordinator aborts.
     init: {
       on: {
         begin: { actions: [observe('began'), 'requestVotes'] },
@@ -137,11 +146,11 @@ export interface Shard extends Replicated {
 }
 
 /**
- * The leader of the group that stores a shard. It is a participant of two-phase commit in several transactions. A lock
- * isolates them: a transaction holds it from its prepare to the decision.
+ * The leader of the group that stores a shard. It is a participant of two-phase commit in several
+ * transactions. A lock isolates them: a transaction holds it from its prepare to the decision.
  *
- * Its log is replicated, and has a record for each transaction. A vote counts once a majority of the group has stored
- * it. If the leader is lost before that, the vote was never sent.
+ * Its log is replicated, and has a record for each transaction. A vote counts once a majority of
+ * the group has stored it. If the leader is lost before that, the vote was never sent.
  *
  * Source: Gray & Lamport 2006, §4; Corbett et al. 2012, §4.2.1; Gray 1978 (two-phase locking).
  * Left out: more than one lock. There is one lock per shard, and shards don't communicate.
@@ -210,8 +219,9 @@ const shard = setup({
     proposed: null,
   }),
   initial: 'starting',
-  // If another transaction holds the lock, the request is refused. No transaction waits for a lock, so there is no
-  // deadlock. If a new leader of the coordinator repeats a request, it gets the same reply.
+  // If another transaction holds the lock, the request is refused. No transaction waits for a lock,
+  // so there is no deadlock. If a new leader of the coordinator repeats a request, it gets the same
+  // reply.
   on: {
     prepare: [
       { guard: 'isPrepared', actions: 'answerYes' },
@@ -239,7 +249,8 @@ const shard = setup({
         logging: { target: 'prepared', actions: ['logYes', 'voteYes', 'clearProposal'] },
       },
     },
-    // A read could return old data here: the transaction may have committed already, with the decision still in flight.
+    // A read could return old data here: the transaction may have committed already, with the
+    // decision still in flight.
     prepared: {
       tags: 'uncertain',
       after: { decisionTimeout: { target: 'prepared', reenter: true, actions: 'requestDecision' } },
@@ -247,7 +258,10 @@ const shard = setup({
   },
 });
 
-/** The transaction that holds the lock. If a mutation lets several hold it, this is the first one by name. */
+/**
+ * The transaction that holds the lock. If a mutation lets several hold it, this is the first one by
+ * name.
+ */
 function holderOf({ branches }: Replicated): ProcessId | undefined {
   return Object.keys(branches)
     .sort()
@@ -265,7 +279,9 @@ function decided({ branches }: Replicated, id: ProcessId, decision: 'commit' | '
 
 const unknown: Branch = { vote: null, decision: null, read: null };
 
-/** Observed: a reader starts to read data that these transactions write, or has read these versions. */
+/**
+ * Observed: a reader starts to read data that these transactions write, or has read these versions.
+ */
 export type Reading =
   | { readonly type: 'reading'; readonly writers: readonly ProcessId[] }
   | { readonly type: 'seen'; readonly versions: readonly ProcessId[] };
@@ -353,7 +369,9 @@ export const roles = ({
   };
 };
 
-/** A distributed database: two-phase commit in which each process is a group with a replicated log. */
+/**
+ * A distributed database: two-phase commit in which each process is a group with a replicated log.
+ */
 export const databaseTransaction = defineProtocol({
   id: 'database-transaction',
   title: 'Distributed transaction',
@@ -377,8 +395,8 @@ export const databaseTransaction = defineProtocol({
   },
   roles,
   network: { order: 'set' },
-  // When a leader is lost, its group elects another one with the same log. A leader can be lost in the middle of a
-  // step: what it has logged stays, even if its messages were not sent.
+  // When a leader is lost, its group elects another one with the same log. A leader can be lost in
+  // the middle of a step: what it has logged stays, even if its messages were not sent.
   faults: ({ leaderChanges }) => ({
     crash: {
       roles: ['coordinator', 'shard'],
@@ -389,7 +407,8 @@ export const databaseTransaction = defineProtocol({
   }),
   properties,
   monitors,
-  // A single transaction never waits for another one. It can only wait for a lost leader, and forever if none follows.
+  // A single transaction never waits for another one. It can only wait for a lost leader, and
+  // forever if none follows.
   expectations: ({ transactions, leaderChanges }) => ({
     ...(transactions === 1 && { canConflict: 'violated', canFollow: 'violated' }),
     ...(leaderChanges === 0

@@ -8,8 +8,8 @@ const election = ['election'];
 /**
  * Bugs in the election.
  *
- * The parameters are the smallest that show each bug. A stimulus (`campaign`, `proclaim`, `resign`, `observe`), a
- * delivery, a timeout and the expiry of a lease are one step each.
+ * The parameters are the smallest that show each bug. A stimulus (`campaign`, `proclaim`, `resign`,
+ * `observe`), a delivery, a timeout and the expiry of a lease are one step each.
  */
 export const mutations = {
   'no-wait': {

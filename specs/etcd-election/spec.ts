@@ -34,10 +34,11 @@ import { mutations } from './mutations.ts';
 const election: api.Key = ['election'];
 
 /**
- * A candidate. It creates a key under the election prefix, waits until all older keys are deleted, and leads. The
- * create revision of its key is its epoch.
+ * A candidate. It creates a key under the election prefix, waits until all older keys are deleted,
+ * and leads. The create revision of its key is its epoch.
  *
- * Source: etcd 2024, `client/v3/concurrency`, `election.go` and `key.go`: Campaign, waitDeletes, Proclaim, Resign.
+ * Source: etcd 2024, `client/v3/concurrency`, `election.go` and `key.go`: Campaign, waitDeletes,
+ * Proclaim, Resign.
  * Left out: a candidate that stops waiting, and a new session after a lost one.
  */
 const candidate = setup({
@@ -110,12 +111,12 @@ const candidate = setup({
 });
 
 /**
- * An observer. It reads the first key, watches it, and reads again after a change. If there is no key, it waits for the
- * next one.
+ * An observer. It reads the first key, watches it, and reads again after a change. If there is no
+ * key, it waits for the next one.
  *
  * Source: etcd 2024, `client/v3/concurrency`, `election.go`: Observe.
- * Differs: it reads again after every change, not only after the key is deleted, because watch responses can be
- * reordered here.
+ * Differs: it reads again after every change, not only after the key is deleted, because watch
+ * responses can be reordered here.
  */
 const observer = setup({
   types: {
@@ -229,7 +230,9 @@ function isStanding(view: View): boolean {
   return candidate.matches('campaigning') || candidate.matches('waiting');
 }
 
-/** The election of the etcd client library: a queue of keys whose create revisions are the epochs. */
+/**
+ * The election of the etcd client library: a queue of keys whose create revisions are the epochs.
+ */
 export const etcdElection = defineProtocol({
   id: 'etcd-election',
   title: 'etcd election',
@@ -246,8 +249,8 @@ export const etcdElection = defineProtocol({
   },
   sizeDescriptions: { retrying: 'a candidate repeats its resignation, and runs again' },
   roles,
-  // Each call has its own stream, so messages can be reordered. A repeated request that is still in flight is not added
-  // again.
+  // Each call has its own stream, so messages can be reordered. A repeated request that is still in
+  // flight is not added again.
   network: { order: 'set' },
   // The server stands for a cluster with a majority up, so it doesn't crash.
   faults: { crash: { roles: ['candidate'], max: 0, diskless: true } },

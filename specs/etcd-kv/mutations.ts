@@ -8,7 +8,8 @@ import type { roles } from './spec.ts';
 /**
  * Bugs in the handling of keys and leases.
  *
- * A stimulus (`put`, `get`, `revoke`), a delivery, a tick, a timeout, a crash and a restart are one step each.
+ * A stimulus (`put`, `get`, `revoke`), a delivery, a tick, a timeout, a crash and a restart are one
+ * step each.
  */
 export const mutations = {
   'stale-read': {

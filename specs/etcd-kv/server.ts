@@ -6,7 +6,10 @@ import { execute, resultOf } from '../servers/etcd/store.ts';
 import { extendChart } from '../helpers/extend-chart.ts';
 import { actionsOf, transitionsIn } from '../helpers/transitions.ts';
 
-/** Observed: the server is about to grant or end a lease. If it crashes now, the change may or may not take effect. */
+/**
+ * Observed: the server is about to grant or end a lease. If it crashes now, the change may or may
+ * not take effect.
+ */
 export type Changing = { readonly type: 'changing'; readonly change: api.Granted | api.Expired };
 
 interface Types {
@@ -41,8 +44,8 @@ const startingWith = (action: string, type: 'leaseGrant' | 'leaseOver') =>
   transitionsOn(type).map((one) => ({ ...one, actions: [withEvent(action), ...actionsOf(one)] }));
 
 /**
- * The etcd server with crashes. It stores a transaction before it replies. After a restart, each lease gets its full time
- * to live again.
+ * The etcd server with crashes. It stores a transaction before it replies. After a restart, each
+ * lease gets its full time to live again.
  */
 export const restartable = alterChart(extended, {
   entry: 'startTimers',

@@ -39,7 +39,8 @@ interface Writer {
 }
 
 /**
- * A client that creates two keys at once, or reads them if they exist, one transaction after another.
+ * A client that creates two keys at once, or reads them if they exist, one transaction after
+ * another.
  *
  * Source: etcd 2024, "KV API guarantees".
  */
@@ -109,8 +110,8 @@ function putsBoth({ calls, value, lease }: Calling & Writer): api.Txn {
 }
 
 /**
- * A client that keeps a lease alive for a while. Its own clock tells it how long the lease is valid at least, even if
- * messages are late.
+ * A client that keeps a lease alive for a while. Its own clock tells it how long the lease is valid
+ * at least, even if messages are late.
  *
  * Source: etcd 2024, "etcd API", "Lease API".
  * Left out: a new lease after a lost one.

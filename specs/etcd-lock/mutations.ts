@@ -8,8 +8,8 @@ const lock = ['lock'];
 /**
  * Bugs in the lock.
  *
- * The parameters are the smallest that show each bug. A stimulus (`lock`, `work`, `unlock`), a delivery, a timeout and
- * the expiry of a lease are one step each.
+ * The parameters are the smallest that show each bug. A stimulus (`lock`, `work`, `unlock`), a
+ * delivery, a timeout and the expiry of a lease are one step each.
  */
 export const mutations = {
   'no-recheck': {

@@ -34,11 +34,13 @@ const data: api.Key = ['data'];
 const lock: api.Key = ['lock'];
 
 /**
- * A client of the lock. It creates a key under the lock prefix, and holds the lock if no older key exists. Otherwise it
- * waits until the newest of the older keys is deleted, and checks again.
+ * A client of the lock. It creates a key under the lock prefix, and holds the lock if no older key
+ * exists. Otherwise it waits until the newest of the older keys is deleted, and checks again.
  *
- * Source: etcd 2024, `client/v3/concurrency`, `mutex.go` and `key.go`: Lock, tryAcquire, waitDeletes, Unlock.
- * Differs: Unlock deletes the key only if the client created it for this lock, as issue 22082 suggests.
+ * Source: etcd 2024, `client/v3/concurrency`, `mutex.go` and `key.go`: Lock, tryAcquire,
+ * waitDeletes, Unlock.
+ * Differs: Unlock deletes the key only if the client created it for this lock, as issue 22082
+ * suggests.
  * Left out: TryLock, a client that stops waiting, and a new session after a lost one.
  */
 const client = setup({
@@ -146,7 +148,10 @@ const client = setup({
 
 type Heard = Received<api.Observation | Belief>;
 
-/** Detects a second lock holder, unless the lease of the client at the head of the queue has expired. */
+/**
+ * Detects a second lock holder, unless the lease of the client at the head of the queue has
+ * expired.
+ */
 const exclusionChart = setup({
   types: {
     context: {} as {
@@ -181,8 +186,8 @@ const exclusionChart = setup({
     watching: {
       on: {
         changed: { actions: withEvent('recordQueue') },
-        // The client at the head of the queue doesn't know that its lease has expired. From now on, there is no
-        // guarantee.
+        // The client at the head of the queue doesn't know that its lease has expired. From now on,
+        // there is no guarantee.
         expired: { guard: withEvent('isFirst'), target: 'excused', actions: 'clearAll' },
         acquired: [{ guard: 'isFree', actions: 'recordHolder' }, { target: 'violated' }],
         released: { guard: 'isHolder', actions: 'clearHolder' },
@@ -247,7 +252,8 @@ function holdersThatWaited(view: View) {
   const { history } = view.process('server').context.store;
   return withTag(view, 'client', 'holding').filter(
     ({ context: { calls, lease, revision } }) =>
-      // A client that didn't have to wait makes at most two calls: one for the lock and one to write.
+      // A client that didn't have to wait makes at most two calls: one for the lock and one to
+      // write.
       calls > 2 &&
       isLive(view, lease) &&
       // The first entry of the history contains the changes of revision 2.
@@ -291,8 +297,8 @@ export const etcdLock = defineProtocol({
   },
   sizeDescriptions: { retrying: 'a client repeats its unlock, and locks again' },
   roles,
-  // Each call has its own stream, so messages can be reordered. A repeated request that is still in flight is not added
-  // again.
+  // Each call has its own stream, so messages can be reordered. A repeated request that is still in
+  // flight is not added again.
   network: { order: 'set' },
   // The server stands for a cluster with a majority up, so it doesn't crash.
   faults: { crash: { roles: ['client'], max: 0, diskless: true } },

@@ -9,8 +9,8 @@ import { serverOf } from '../servers/etcd/requests.ts';
 /**
  * Bugs that make a watcher miss a change, or receive it twice.
  *
- * The parameters are the smallest that show each bug. A stimulus (`write`, `disconnect`), a delivery, a compaction and
- * a progress notification are one step each.
+ * The parameters are the smallest that show each bug. A stimulus (`write`, `disconnect`), a
+ * delivery, a compaction and a progress notification are one step each.
  */
 export const mutations = {
   'resume-at-last': {

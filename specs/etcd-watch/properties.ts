@@ -94,7 +94,10 @@ const isOpen = (view: View, { id, alive, context }: WatcherView) =>
 const streamOf = (view: View, { id, context }: WatcherView) =>
   view.inFlight('watchResponse').filter(({ to, watch }) => to === id && watch === context.calls);
 
-/** The changes in flight to a watcher, each with the value that the watcher will have for this key by then. */
+/**
+ * The changes in flight to a watcher, each with the value that the watcher will have for this key
+ * by then.
+ */
 function toldTo(view: View, watcher: WatcherView) {
   const told = streamOf(view, watcher).flatMap(({ revision, changes }) =>
     changes.map((change) => ({ change, revision })),

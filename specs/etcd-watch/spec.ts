@@ -77,10 +77,11 @@ const watchNext = ({
 };
 
 /**
- * A client that keeps a copy of some keys. It reads them all, and then watches for changes from the next revision on.
+ * A client that keeps a copy of some keys. It reads them all, and then watches for changes from the
+ * next revision on.
  *
- * After a lost connection, it resumes after the last revision it has received. If that revision was compacted, it reads
- * all keys again.
+ * After a lost connection, it resumes after the last revision it has received. If that revision was
+ * compacted, it reads all keys again.
  *
  * Source: etcd 2024, "etcd API", "Watch API".
  * Left out: several watches at the same time.
@@ -248,8 +249,8 @@ export const etcdWatch = defineProtocol({
   roles,
   // A connection delivers messages in order.
   network: { order: 'fifo' },
-  // The server stands for a cluster with a majority up, so it doesn't crash. After a second restart, a watcher would
-  // reuse the numbers of its calls.
+  // The server stands for a cluster with a majority up, so it doesn't crash. After a second
+  // restart, a watcher would reuse the numbers of its calls.
   faults: { crash: { roles: ['watcher'], max: 0, maxEach: 1, diskless: true } },
   faultNote: connectionNote,
   properties,

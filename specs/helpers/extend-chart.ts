@@ -12,11 +12,14 @@ import type {
 } from 'xstate';
 
 /**
- * Copies the core chart of a protocol, and adds the fields and types that its options need. `alterChart` and `provide`
- * can't do that, because they keep the type of the chart. Use them on the result, to implement the new names.
+ * Copies the core chart of a protocol, and adds the fields and types that its options need.
+ * `alterChart` and `provide` can't do that, because they keep the type of the chart. Use them on
+ * the result, to implement the new names.
  *
- * @param _types - The new types, written like the `types` of XState's `setup`. Only the compiler reads them.
- * @param context - Makes the initial context from that of the core. Traces print the fields in the order of the result.
+ * @param _types - The new types, written like the `types` of XState's `setup`. Only the compiler
+ *   reads them.
+ * @param context - Makes the initial context from that of the core. Traces print the fields in the
+ *   order of the result.
  */
 export function extendChart<Core extends AnyStateMachine, Types extends ChartTypes>(
   core: Core,
@@ -35,7 +38,10 @@ export function extendChart<Core extends AnyStateMachine, Types extends ChartTyp
   }) as Extended<Core, Types>;
 }
 
-/** The types that an extension changes. The first four replace those of the core, and the others are added to them. */
+/**
+ * The types that an extension changes. The first four replace those of the core, and the others are
+ * added to them.
+ */
 interface ChartTypes {
   readonly input?: unknown;
   readonly context?: MachineContext;
@@ -45,7 +51,9 @@ interface ChartTypes {
   readonly actions?: ParameterizedObject;
   readonly guards?: ParameterizedObject;
   readonly delays?: string;
-  /** The new states, nested as in the configuration: `{ trying: { states: { written: object } } }`. */
+  /**
+   * The new states, nested as in the configuration: `{ trying: { states: { written: object } } }`.
+   */
   readonly states?: States;
   readonly tags?: string;
 }

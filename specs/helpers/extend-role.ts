@@ -3,8 +3,8 @@ import type { Role } from '#faultline/internal';
 import type { AnyStateMachine, ContextFrom, EventFrom, InputFrom } from 'xstate';
 
 /**
- * A role of a `model.ts`, with a chart that extensions have changed, and with what that chart needs in addition. It keeps
- * all other options of the role.
+ * A role of a `model.ts`, with a chart that extensions have changed, and with what that chart needs
+ * in addition. It keeps all other options of the role.
  */
 export function extendRole<Chart extends AnyStateMachine, Count extends number | undefined>(
   base: Role<AnyStateMachine, Count>,

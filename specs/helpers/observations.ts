@@ -2,9 +2,11 @@ import type { Received } from '#faultline';
 import { requireShape, shape, type Shape } from '#faultline/internal';
 
 /**
- * Makes a function that checks these fields of an observation. The observation may have other fields, too.
+ * Makes a function that checks these fields of an observation. The observation may have other
+ * fields, too.
  *
- * The function throws a FaultlineError `FL108` that names the process and the missing or invalid field.
+ * The function throws a FaultlineError `FL108` that names the process and the missing or invalid
+ * field.
  */
 export function fieldChecker(fields: Readonly<Record<string, Shape>>) {
   const checks = Object.entries(fields);
@@ -20,8 +22,8 @@ export function fieldChecker(fields: Readonly<Record<string, Shape>>) {
 }
 
 /**
- * Whether two observed values are equal as data, in any order of keys. A key that is `undefined` counts as missing,
- * because a message in JSON loses it.
+ * Whether two observed values are equal as data, in any order of keys. A key that is `undefined`
+ * counts as missing, because a message in JSON loses it.
  */
 export function isSameValue(one: unknown, other: unknown): boolean {
   if (one === other) return true;

@@ -6,8 +6,8 @@ export function isAllowed(budget: { readonly max: number | 'unbounded' } | undef
 }
 
 /**
- * The parameters `crashes` and `amnesias`, lowered to what the chosen faults allow. A spec must not expect a violation that
- * an option such as `--no-restart` rules out.
+ * The parameters `crashes` and `amnesias`, lowered to what the chosen faults allow. A spec must not
+ * expect a violation that an option such as `--no-restart` rules out.
  */
 export function possibleCrashes(
   given: { readonly crashes: number; readonly amnesias?: number },

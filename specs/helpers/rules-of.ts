@@ -2,8 +2,8 @@ import { assignmentOf, eventsEmittedBy } from '#faultline/internal';
 import type { AnyStateMachine, ContextFrom, EmittedFrom, InputFrom } from 'xstate';
 
 /**
- * The guards and actions of a chart as plain functions, so that an extension or a mutation can add to a rule instead of
- * restating it.
+ * The guards and actions of a chart as plain functions, so that an extension or a mutation can add
+ * to a rule instead of restating it.
  *
  * @example
  * const core = rulesOf(server);
@@ -37,7 +37,9 @@ export function rulesOf(chart: {
 interface Rules<Chart extends AnyStateMachine> {
   /** The initial context. */
   started(input: InputFrom<Chart>): ContextFrom<Chart>;
-  /** The result of a guard. It must be a function of its own, not a combination such as `and(…)`. */
+  /**
+   * The result of a guard. It must be a function of its own, not a combination such as `and(…)`.
+   */
   holds(guard: Name<Chart, 'guards'>, step: Step<Chart>, params?: unknown): boolean;
   /** The fields that an `assign` sets. */
   assigned(

@@ -9,8 +9,8 @@ interface Allowed {
 }
 
 /**
- * The same client, which has no session after a restart. A real program would open a new session on a new connection, so
- * to the service it is just another client.
+ * The same client, which has no session after a restart. A real program would open a new session on
+ * a new connection, so to the service it is just another client.
  *
  * @param ending - Makes the event that tells the client that its session is over.
  */

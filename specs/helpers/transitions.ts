@@ -1,4 +1,5 @@
-// An option reads a transition from `chart.config` with these functions, so that it can add to it instead of restating it.
+// An option reads a transition from `chart.config` with these functions, so that it can add to it
+// instead of restating it.
 
 interface Transition {
   readonly guard?: unknown;
@@ -6,7 +7,10 @@ interface Transition {
   readonly actions?: unknown;
 }
 
-/** The transitions of an event, a delay or an `always`. XState also accepts a single one, and a target alone. */
+/**
+ * The transitions of an event, a delay or an `always`. XState also accepts a single one, and a
+ * target alone.
+ */
 export function transitionsIn(config: unknown): readonly Transition[] {
   return [config ?? []].flat().map((one) => (typeof one === 'string' ? { target: one } : one));
 }
@@ -19,7 +23,8 @@ export function actionsOf(config: unknown): readonly unknown[] {
 /**
  * The actions of a transition, with `added` in front of `next`.
  *
- * @throws Error if the transition has no action `next`, for example because the core has renamed it.
+ * @throws Error if the transition has no action `next`, for example because the core has renamed
+ *   it.
  */
 export function insertAction(config: unknown, added: string, next: string): readonly unknown[] {
   const actions = actionsOf(config);
@@ -29,7 +34,10 @@ export function insertAction(config: unknown, added: string, next: string): read
   return actions.flatMap((action) => (action === next ? [added, next] : [action]));
 }
 
-/** Adds actions to the end of a transition, or of each one in a list, except for those with these guards. */
+/**
+ * Adds actions to the end of a transition, or of each one in a list, except for those with these
+ * guards.
+ */
 export function alsoDoing(
   config: unknown,
   more: readonly string[],

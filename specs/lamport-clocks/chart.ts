@@ -5,10 +5,10 @@ import { and, assign, emit, setup } from 'xstate';
 /**
  * A process with a logical clock that repeatedly enters the critical section.
  *
- * Source: Lamport 1978, the implementation rules IR1 and IR2, and rules 1 to 5 of the algorithm. Receiving a request and
- * acknowledging it are one event.
- * Differs: rule 5(ii) accepts any later message from each other process. Here, only an acknowledgment counts, as in
- * Merz, LamportMutex.tla.
+ * Source: Lamport 1978, the implementation rules IR1 and IR2, and rules 1 to 5 of the algorithm.
+ * Receiving a request and acknowledging it are one event.
+ * Differs: rule 5(ii) accepts any later message from each other process. Here, only an
+ * acknowledgment counts, as in Merz, LamportMutex.tla.
  */
 export const process = setup({
   types: {
@@ -29,7 +29,8 @@ export const process = setup({
   actions: {
     // IR1: the clock is incremented between any two events.
     advanceClock: assign({ clock: ({ context }) => context.clock + 1 }),
-    // IR2: the receipt of a message is later than its timestamp, and later than all earlier events of the process.
+    // IR2: the receipt of a message is later than its timestamp, and later than all earlier events
+    // of the process.
     advanceClockPast: assign({
       clock: ({ context }, { clock }: Message) => Math.max(context.clock, clock) + 1,
     }),
@@ -191,9 +192,14 @@ export type Happened = {
 /** The context of a process. */
 export interface ProcessContext {
   readonly self: ProcessId;
-  /** All processes, including `self`. If two timestamps are equal, the process that comes first has the smaller one. */
+  /**
+   * All processes, including `self`. If two timestamps are equal, the process that comes first has
+   * the smaller one.
+   */
   readonly processes: readonly ProcessId[];
-  /** How many more times the process will enter. The protocol sets no limit, but a check needs one. */
+  /**
+   * How many more times the process will enter. The protocol sets no limit, but a check needs one.
+   */
   readonly rounds: number;
   /** The logical clock: the number of the latest event. */
   readonly clock: number;

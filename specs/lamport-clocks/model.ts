@@ -26,15 +26,16 @@ export const model = defineProtocol({
   roles,
   // No message is lost, and messages between two processes arrive in order.
   network: { order: 'fifo' },
-  // Three processes with two rounds have too many states to explore them all. The bound covers all states up to this
-  // clock value.
+  // Three processes with two rounds have too many states to explore them all. The bound covers all
+  // states up to this clock value.
   constraint: (view) => {
     const { clocks } = view.parameters;
     return clocks === 0 || view.all('process').every(({ context }) => context.clock <= clocks);
   },
   properties,
   monitors,
-  // With two processes and one round, a process that has not received a request sends its own with the same timestamp.
+  // With two processes and one round, a process that has not received a request sends its own with
+  // the same timestamp.
   expectations: ({ processes, rounds }) =>
     processes === 2 && rounds === 1 ? { canDifferUnrelated: 'violated' } : {},
   limits: ({ clocks }) => ({

@@ -2,7 +2,10 @@ import { FaultlineError, monitor, observer, type ProcessId, type Received } from
 import { shape } from '#faultline/internal';
 import { fieldChecker } from '../helpers/observations.ts';
 
-/** An event of a process, with its timestamp. The IDs of messages link it to the events of other processes. */
+/**
+ * An event of a process, with its timestamp. The IDs of messages link it to the events of other
+ * processes.
+ */
 export type Stamped<Clock> = Received<{
   readonly type: 'stamped';
   readonly clock: Clock;
@@ -23,7 +26,8 @@ const checkIds = fieldChecker({ sends: id, receives: id });
 const checkClock = fieldChecker({ clock: shape.where('a number', Number.isFinite) });
 
 /**
- * The events directly before an event: the previous one of its process, and the one that has sent its message.
+ * The events directly before an event: the previous one of its process, and the one that has sent
+ * its message.
  *
  * @throws FaultlineError `FL108` for an invalid ID, or for a message that no event has sent.
  */
@@ -72,9 +76,9 @@ const timestamps = observer<Links<number>>(
 );
 
 /**
- * The clock condition, for any implementation of a logical clock. For each event, its process observes
- * `{ type: 'stamped', clock }` with the event's number. A send adds `sends`, an ID that is unique in the run, and the
- * receipt of that message adds the same ID as `receives`.
+ * The clock condition, for any implementation of a logical clock. For each event, its process
+ * observes `{ type: 'stamped', clock }` with the event's number. A send adds `sends`, an ID that is
+ * unique in the run, and the receipt of that message adds the same ID as `receives`.
  */
 export const clockMonitors = {
   clockCondition: monitor(

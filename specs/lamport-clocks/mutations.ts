@@ -6,11 +6,12 @@ import type { roles } from './spec.ts';
 /**
  * Bugs in Lamport's mutual exclusion algorithm.
  *
- * The parameters are the smallest that show each bug. `steps` is the length of a shortest counterexample: a request, an
- * exit and a delivery are one step each. A process enters in the step that allows it to.
+ * The parameters are the smallest that show each bug. `steps` is the length of a shortest
+ * counterexample: a request, an exit and a delivery are one step each. A process enters in the step
+ * that allows it to.
  *
- * With a broken clock, an acknowledgment needn't be later than its request. So the two mutations of the clock count every
- * acknowledgment, as LamportMutex.tla does.
+ * With a broken clock, an acknowledgment needn't be later than its request. So the two mutations of
+ * the clock count every acknowledgment, as LamportMutex.tla does.
  */
 export const mutations = {
   'no-ack-wait': {

@@ -13,7 +13,8 @@ export const properties = {
     { harm: 'two processes enter at once', source: 'Lamport 1978, condition I' },
   ),
 
-  // This compares timestamps. Since the clock condition holds, it also respects the happened-before relation.
+  // This compares timestamps. Since the clock condition holds, it also respects the happened-before
+  // relation.
   inOrder: invariant(
     'a process in the critical section requested it before every waiting process',
     (view) =>
@@ -23,7 +24,8 @@ export const properties = {
     { harm: 'a process jumps the queue', source: 'Lamport 1978, condition II' },
   ),
 
-  // Differs: the source allows three messages in a channel, one of each kind. This property is the reason.
+  // Differs: the source allows three messages in a channel, one of each kind. This property is the
+  // reason.
   boundedNetwork: invariant(
     'at most one message of each kind is in flight from one process to another, unless the network duplicates one',
     (view) => kinds.every((kind) => haveOwnChannels(view.inFlight(kind))),
@@ -82,7 +84,8 @@ export const properties = {
     ),
   ),
 
-  // The converse of the clock condition is false: C(a) < C(b) doesn't mean that a happened before b.
+  // The converse of the clock condition is false: C(a) < C(b) doesn't mean that a happened before
+  // b.
   canDifferUnrelated: reachable(
     'two concurrent requests have different timestamps',
     (view) =>
@@ -96,8 +99,9 @@ export const properties = {
 /**
  * The clock condition, checked by an observer of all events: a → b ⇒ C(a) < C(b).
  *
- * The happened-before relation consists of two kinds of links, and each has a condition. C1: an event is later than the
- * previous one of the same process. C2: receiving a message is later than sending it.
+ * The happened-before relation consists of two kinds of links, and each has a condition. C1: an
+ * event is later than the previous one of the same process. C2: receiving a message is later than
+ * sending it.
  *
  * Source: Lamport 1978, C1 and C2.
  */

@@ -7,7 +7,8 @@ import { mutations } from './mutations.ts';
 import { survivors } from './survivors.ts';
 import { monitors, properties } from './properties.ts';
 
-// To learn the protocol, read `model.ts` and `chart.ts`. This file adds sizes and mutations, the lab and the pages.
+// To learn the protocol, read `model.ts` and `chart.ts`. This file adds sizes and mutations, the
+// lab and the pages.
 
 export { clockMonitors } from './monitors.ts';
 export type { ProcessContext } from './chart.ts';

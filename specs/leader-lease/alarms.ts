@@ -5,8 +5,8 @@ import { assign, cancel, enqueueActions } from 'xstate';
 type Turn = 0 | 1;
 
 /**
- * The context of a process that measures the time of a lease from its request, not from the reply. Each request sets
- * its own alarm: the event `deadline`, after the delay `validity`.
+ * The context of a process that measures the time of a lease from its request, not from the reply.
+ * Each request sets its own alarm: the event `deadline`, after the delay `validity`.
  *
  * Source: Gray & Cheriton 1989, §2 and §5.
  */

@@ -9,8 +9,8 @@ const ttlMs = 12_000;
 const marginMs = 120;
 
 /**
- * A candidate with real durations and unlimited terms. It waits for the reply to each write, because otherwise any
- * number of writes could be in flight.
+ * A candidate with real durations and unlimited terms. It waits for the reply to each write,
+ * because otherwise any number of writes could be in flight.
  */
 export const realCandidate = (chart: typeof candidate) =>
   alterChart(
@@ -39,5 +39,8 @@ export const realStore = (chart: typeof store) => chart.provide({ delays: { ttl:
 /** A tick is a millisecond. */
 export const realTime = { tick: 1, delayMax: 50 };
 
-/** The most that the margin covers. The store's clock can gain twice as much, while the leader's loses twice as much. */
+/**
+ * The most that the margin covers. The store's clock can gain twice as much, while the leader's
+ * loses twice as much.
+ */
 export const realDrift = { ticks: 29 };

@@ -5,8 +5,8 @@ import type { roles } from './spec.ts';
 /**
  * Bugs in an election with leases.
  *
- * The parameters are the smallest that show each bug. A stimulus (`stand`, `renew`, `act`), a delivery, a tick, a
- * timeout and a clock drift are one step each.
+ * The parameters are the smallest that show each bug. A stimulus (`stand`, `renew`, `act`), a
+ * delivery, a tick, a timeout and a clock drift are one step each.
  */
 export const mutations = {
   'ignores-deadline': {

@@ -114,11 +114,11 @@ const scheduleRenewal = sharedEffect<{ readonly diligent: boolean }, Renewal>(
 );
 
 /**
- * A candidate. It leads while it has the lease according to its own clock, and stops before the store can grant the
- * lease to another one.
+ * A candidate. It leads while it has the lease according to its own clock, and stops before the
+ * store can grant the lease to another one.
  *
- * The time of a lease is measured from the request, not from the reply, so each request sets its own alarm. All writes
- * of a leader carry the number of its lease (*epoch*).
+ * The time of a lease is measured from the request, not from the reply, so each request sets its
+ * own alarm. All writes of a leader carry the number of its lease (*epoch*).
  *
  * Source: Gray & Cheriton 1989, §2 and §5; Burrows 2006, §2.8.
  * Left out: a new connection, after which the candidate would no longer wait for old replies.
@@ -229,7 +229,8 @@ export const candidate = setup({
     },
     // Another candidate has the lease.
     refused: { after: { retryPeriod: 'follower' } },
-    // The reply arrives too late to use the lease. Until then, the candidate sends no other request.
+    // The reply arrives too late to use the lease. Until then, the candidate sends no other
+    // request.
     late: {
       on: {
         granted: { target: 'follower', actions: 'countTerm' },
@@ -241,8 +242,8 @@ export const candidate = setup({
 });
 
 /**
- * The same candidate, which stops after a restart. A real one would join as a new candidate on a new connection, so it
- * couldn't mistake an old reply for the answer to a new request.
+ * The same candidate, which stops after a restart. A real one would join as a new candidate on a
+ * new connection, so it couldn't mistake an old reply for the answer to a new request.
  */
 const crashable = losingSession(
   alterChart(candidate, {
@@ -295,7 +296,10 @@ export const roles = ({
 
 type View = ViewOf<typeof roles>;
 
-/** Messages arrive, timers fire, time passes, paused candidates resume, and candidates request the lease. */
+/**
+ * Messages arrive, timers fire, time passes, paused candidates resume, and candidates request the
+ * lease.
+ */
 const fair = [
   weak('deliver'),
   weak('timeout'),

@@ -6,8 +6,8 @@ import type { roles } from './spec.ts';
 /**
  * Bugs in workers, services, the lock and the log.
  *
- * The parameters are the smallest that show each bug. A stimulus, a delivery, a timeout and the expiry of the lock are
- * one step each.
+ * The parameters are the smallest that show each bug. A stimulus, a delivery, a timeout and the
+ * expiry of the lock are one step each.
  */
 export const mutations = {
   'without-lock': {

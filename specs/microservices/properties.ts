@@ -9,7 +9,8 @@ type View = ViewOf<typeof roles>;
 const { invariant, stepInvariant, reachable, leadsTo } = propertiesFor<typeof roles>();
 
 /**
- * Messages arrive, processes restart, resume and reconnect, jobs are retried, and workers eventually give up on a step.
+ * Messages arrive, processes restart, resume and reconnect, jobs are retried, and workers
+ * eventually give up on a step.
  */
 const fair = [
   weak('deliver'),
@@ -20,7 +21,9 @@ const fair = [
   weak({ kind: 'stimulus', event: 'job' }),
 ];
 
-/** What the application guarantees, and situations that can occur. GS is Garcia-Molina & Salem 1987. */
+/**
+ * What the application guarantees, and situations that can occur. GS is Garcia-Molina & Salem 1987.
+ */
 export const properties = {
   sagaAtomicity: invariant(
     'if the log says that the saga is done, all its effects exist; if it has aborted, none do',
@@ -86,7 +89,8 @@ export const properties = {
     },
   ),
 
-  // Holds only if the lock doesn't expire. Otherwise, another saga can see effects that may still be compensated.
+  // Holds only if the lock doesn't expire. Otherwise, another saga can see effects that may still
+  // be compensated.
   noDirtyRead: stepInvariant(
     'no step builds on the effect of another unfinished saga',
     (before, after) => areIsolated(before.all('log'), before.all('service'), after.all('service')),
@@ -109,7 +113,8 @@ export const properties = {
       harm: 'a saga never finishes',
       source: 'GS',
       fairness: fair,
-      // Two workers with two sagas can always lose the lock once more, until they exceed the bound on fences.
+      // Two workers with two sagas can always lose the lock once more, until they exceed the bound
+      // on fences.
       asked: ({ workers, sagas, expires }) => !expires || workers === 1 || sagas === 1,
     },
   ),

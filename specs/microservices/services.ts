@@ -19,8 +19,8 @@ import type {
 } from './spec.ts';
 
 /**
- * A lock with fencing tokens, as its clients see it. It has one holder at a time, can expire, and gets a greater token
- * each time.
+ * A lock with fencing tokens, as its clients see it. It has one holder at a time, can expire, and
+ * gets a greater token each time.
  *
  * Source: Gray & Cheriton 1989; Kleppmann 2016, "Making the lock safe with fencing".
  * Left out: how the lock is implemented. Redis, ZooKeeper and etcd locks have their own specs.
@@ -77,11 +77,11 @@ export const lock = setup({
 export const lastingLock = alterChart(lock, { states: { held: { after: undefined } } });
 
 /**
- * The durable log of one saga. In the orchestrated saga, the orchestrator keeps it. Here, it is available to the worker
- * that holds the lock.
+ * The durable log of one saga. In the orchestrated saga, the orchestrator keeps it. Here, it is
+ * available to the worker that holds the lock.
  *
- * Differs: a saga of Garcia-Molina & Salem 1987 has one executor. Here, another worker can take over, and the old one
- * may not notice.
+ * Differs: a saga of Garcia-Molina & Salem 1987 has one executor. Here, another worker can take
+ * over, and the old one may not notice.
  */
 export const log = setup({
   types: {

@@ -40,7 +40,10 @@ export interface Entry {
   readonly position: number;
 }
 
-/** Worker to log: from now on, refuse workers with a smaller fencing token, and send me the current entry. */
+/**
+ * Worker to log: from now on, refuse workers with a smaller fencing token, and send me the current
+ * entry.
+ */
 export type Claim = { readonly type: 'claim'; readonly fence: number };
 
 /** The current entry of the log. */
@@ -64,7 +67,9 @@ export type FencedExec = Exec & Fenced;
 /** Worker to service: compensate your step of this saga. */
 export type FencedComp = Comp & Fenced;
 
-/** Service or log to worker: the request was ignored, because I have seen a greater fencing token. */
+/**
+ * Service or log to worker: the request was ignored, because I have seen a greater fencing token.
+ */
 export type Refused = Stale;
 
 interface Logging {
@@ -82,12 +87,13 @@ const log = sharedEffect<Entry & { readonly log: ProcessId; readonly fence: numb
 );
 
 /**
- * A worker. It acquires the lock, reads the log, and continues the saga from there like an orchestrator. Before it
- * sends a request to a service, it waits until the log has recorded it. It stops when it is refused.
+ * A worker. It acquires the lock, reads the log, and continues the saga from there like an
+ * orchestrator. Before it sends a request to a service, it waits until the log has recorded it. It
+ * stops when it is refused.
  *
  * Source: the orchestrator of the saga spec.
- * Differs: the log is a separate process. The worker doesn't retry: messages are lost only if a worker fails, and then
- * another one takes over.
+ * Differs: the log is a separate process. The worker doesn't retry: messages are lost only if a
+ * worker fails, and then another one takes over.
  * Left out: extending the lock, and checking the clock.
  */
 const worker = setup({
@@ -180,8 +186,8 @@ const worker = setup({
             { target: 'forward' },
           ],
         },
-        // The fencing token orders workers, but not the messages of one worker. So the worker waits for the reply of
-        // the log.
+        // The fencing token orders workers, but not the messages of one worker. So the worker waits
+        // for the reply of the log.
         forward: {
           entry: { type: 'log', params: 'forward' },
           on: { appended: { guard: withEvent('isLogged'), target: 'executing' } },

@@ -5,7 +5,9 @@ import type { SequentialObject } from '#faultline/internal';
 export interface Client {
   /** Its command, which is different from those of all other clients. */
   readonly command: string;
-  /** The command of the one client that writes. All others read whether this command was executed. */
+  /**
+   * The command of the one client that writes. All others read whether this command was executed.
+   */
   readonly written: string;
 }
 
@@ -45,7 +47,10 @@ const flag: SequentialObject<boolean, Call, Answer> = {
     call === 'write' ? { state: true, answer: null } : { state, answer: state },
 };
 
-/** Linearizability, as the clients see it. Each client sends one request, even if its replica becomes leader again. */
+/**
+ * Linearizability, as the clients see it. Each client sends one request, even if its replica
+ * becomes leader again.
+ */
 export const clients = linearizable(
   'the operations of clients are linearizable',
   flag,

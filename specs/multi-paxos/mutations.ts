@@ -6,7 +6,9 @@ import type { replica, roles } from './spec.ts';
 
 type Replica = ContextFrom<typeof replica>;
 
-/** A leader that answers a read immediately if it is allowed to, and otherwise puts it into the log. */
+/**
+ * A leader that answers a read immediately if it is allowed to, and otherwise puts it into the log.
+ */
 const readingWhere = (mayRead: (context: Replica) => boolean) => (chart: typeof replica) => {
   const read = {
     guard: ({ context }: { readonly context: Replica }) =>
@@ -25,8 +27,8 @@ const readingWhere = (mayRead: (context: Replica) => boolean) => (chart: typeof 
 /**
  * Bugs in Multi-Paxos.
  *
- * The parameters are the smallest that show each bug. `steps` is the length of a shortest counterexample: a stimulus
- * and a delivery are one step each.
+ * The parameters are the smallest that show each bug. `steps` is the length of a shortest
+ * counterexample: a stimulus and a delivery are one step each.
  */
 export const mutations = {
   'own-log-end': {

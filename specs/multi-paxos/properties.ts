@@ -99,7 +99,10 @@ const leadersOf = (view: View) =>
     .all('replica')
     .filter(({ alive, context }) => alive && context.ballot === view.parameters.ballots);
 
-/** Whether the last promise that a replica needs is in flight, with another value for a slot than the replica has seen. */
+/**
+ * Whether the last promise that a replica needs is in flight, with another value for a slot than
+ * the replica has seen.
+ */
 const mustChoose = (view: View) =>
   view.all('replica').some((replica) => {
     const { ballot, adopted, granted, replicas } = replica.context;
@@ -167,7 +170,8 @@ export const properties = {
     {
       harm: 'a gap is never filled',
       source: 'Lamport 2001, §3',
-      // Every message that stays deliverable is eventually delivered. This holds for each kind of message separately.
+      // Every message that stays deliverable is eventually delivered. This holds for each kind of
+      // message separately.
       fairness: [
         ...(['prepare', 'promise', 'accept', 'accepted', 'chosen'] as const).map((message) =>
           weak({ kind: 'deliver', message }),

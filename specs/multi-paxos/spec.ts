@@ -67,11 +67,12 @@ const higherOf = (one: Proposal | null, other: Proposal | null) =>
   (other?.ballot ?? 0) > (one?.ballot ?? 0) ? other : one;
 
 /**
- * A replica. It is an acceptor for every slot, a learner of the whole log, and the leader if a majority promises.
+ * A replica. It is an acceptor for every slot, a learner of the whole log, and the leader if a
+ * majority promises.
  *
  * Source: Lamport 2001, §3.
- * Differs: a leader handles its own messages immediately, without the network. A promise covers all slots, not only
- * those the new leader doesn't know.
+ * Differs: a leader handles its own messages immediately, without the network. A promise covers all
+ * slots, not only those the new leader doesn't know.
  */
 export const replica = setup({
   types: {
@@ -80,7 +81,10 @@ export const replica = setup({
       Memory & {
         /** The ballot in which it leads or tries to lead; 0 if it doesn't. */
         readonly ballot: Ballot;
-        /** The replicas that have promised, in the order of `replicas`. Empty once they are a majority. */
+        /**
+         * The replicas that have promised, in the order of `replicas`. Empty once they are a
+         * majority.
+         */
         readonly granted: readonly ProcessId[];
         /** For each slot, the proposal with the highest ballot among all promises. */
         readonly adopted: Entries;
@@ -190,7 +194,8 @@ export const replica = setup({
     observeCall: enqueueActions(({ context, enqueue }) => {
       if (context.serves) enqueue.emit({ type: 'called', call: callOf(context) });
     }),
-    // Commands are executed in the order of the log, so the reply has to wait for all earlier commands.
+    // Commands are executed in the order of the log, so the reply has to wait for all earlier
+    // commands.
     answerClient: enqueueActions(({ context, enqueue }) => {
       const answer = answerFor(context, executedOf(context.log));
       if (context.serves && answer !== undefined) enqueue.emit({ type: 'answered', answer });
@@ -329,7 +334,8 @@ export const multiPaxos = defineProtocol({
     choosing: 'the leader of a third ballot must choose between two accepted values',
   },
   roles,
-  // Messages can be lost, duplicated and delayed: each one can be received now, later, repeatedly or never.
+  // Messages can be lost, duplicated and delayed: each one can be received now, later, repeatedly
+  // or never.
   network: { order: 'set', delivery: 'keeps' },
   faults: ({ crashes }) => ({ crash: { max: crashes, restart: true } }),
   properties,
@@ -339,11 +345,11 @@ export const multiPaxos = defineProtocol({
     ...(slots === 1 && { canPipeline: 'violated' }),
     ...((slots === 1 || ballots === 1) && { canShare: 'violated', canFillGap: 'violated' }),
     ...(ballots === 1 && { canTakeOver: 'violated' }),
-    // With two replicas, both are needed for a majority, so the new leader learns about every proposal, and there is no
-    // gap.
+    // With two replicas, both are needed for a majority, so the new leader learns about every
+    // proposal, and there is no gap.
     ...(replicas === 2 && { canFillGap: 'violated' }),
-    // Each client sends one request. So only the second leader has a command for the second slot, and it takes a third
-    // leader to find a gap.
+    // Each client sends one request. So only the second leader has a command for the second slot,
+    // and it takes a third leader to find a gap.
     ...(clients && ballots === 1 && { canPipeline: 'violated' }),
     ...(clients && ballots === 2 && { canFillGap: 'violated' }),
     // Two replicas take turns to lead, so no replica has a command for a third slot.

@@ -6,11 +6,12 @@ import { hasAccepted, isChosen, withVote } from './votes.ts';
 import type { Ballot, Proposal, Votes } from './votes.ts';
 
 /**
- * A proposer. It requests promises from a majority, and then proposes the value they allow, in its own ballots.
+ * A proposer. It requests promises from a majority, and then proposes the value they allow, in its
+ * own ballots.
  *
  * Source: Lamport 2001, §2.2, phases 1(a) and 2(a), and §2.5.
- * Left out: an acceptor doesn't tell a proposer about a higher promise. A proposer can give up and retry at any time,
- * so this would only save time.
+ * Left out: an acceptor doesn't tell a proposer about a higher promise. A proposer can give up and
+ * retry at any time, so this would only save time.
  */
 export const proposer = setup({
   types: {
@@ -18,7 +19,10 @@ export const proposer = setup({
     context: {} as Situation & {
       /** The ballot it uses now, or has used last; 0 before the first. It survives a crash. */
       readonly ballot: Ballot;
-      /** The acceptors that have promised, in the order of `acceptors`. Empty once they are a majority. */
+      /**
+       * The acceptors that have promised, in the order of `acceptors`. Empty once they are a
+       * majority.
+       */
       readonly promised: readonly ProcessId[];
       /** The proposal with the highest ballot among all promises. */
       readonly adopted: Proposal | null;
@@ -47,7 +51,8 @@ export const proposer = setup({
       promised: ({ context: { acceptors, promised } }, { from }: Received<Promise>) =>
         acceptors.filter((id) => id === from || promised.includes(id)),
     }),
-    // Every accepted proposal may have been chosen. The one with the highest ballot has the value that can be chosen.
+    // Every accepted proposal may have been chosen. The one with the highest ballot has the value
+    // that can be chosen.
     adoptHighest: assign({
       adopted: ({ context: { adopted } }, { accepted }: Received<Promise>) =>
         accepted !== null && accepted.ballot > (adopted?.ballot ?? 0) ? accepted : adopted,
@@ -96,7 +101,8 @@ export const proposer = setup({
 });
 
 /**
- * An acceptor. It promises to accept nothing below a ballot, and accepts every proposal that its promise allows.
+ * An acceptor. It promises to accept nothing below a ballot, and accepts every proposal that its
+ * promise allows.
  *
  * Source: Lamport 2001, §2.2, phases 1(b) and 2(b).
  */
@@ -206,7 +212,9 @@ export const learner = setup({
 
 /** Proposer to acceptors: don't accept anything below this ballot. (1a) */
 type Prepare = { readonly type: 'prepare'; readonly ballot: Ballot };
-/** The reply of an acceptor: I promise, and this is the last proposal I have accepted, if any. (1b) */
+/**
+ * The reply of an acceptor: I promise, and this is the last proposal I have accepted, if any. (1b)
+ */
 type Promise = {
   readonly type: 'promise';
   readonly ballot: Ballot;

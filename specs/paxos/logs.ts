@@ -22,7 +22,9 @@ type Acceptor = ContextFrom<Chart<'acceptor'>> & {
   } | null;
 };
 
-/** A proposer chooses its ballots and its value, and asks any acceptors, at any time and repeatedly. */
+/**
+ * A proposer chooses its ballots and its value, and asks any acceptors, at any time and repeatedly.
+ */
 const proposer: RoleLogRules<Chart<'proposer'>> = {
   sends: ({ type, to, ballot, value }, { context, matches }) => {
     if (!context.acceptors.includes(String(to))) return false;
@@ -143,7 +145,9 @@ function judgeRejection(
   return rejections.includes(type) && isRefused && isTrue && rejection;
 }
 
-/** Whether some majority of the promises reports no proposal, or has this value in its highest one. */
+/**
+ * Whether some majority of the promises reports no proposal, or has this value in its highest one.
+ */
 function mayPropose({ reported = [], acceptors }: Proposer, value: unknown): boolean {
   return reported.some((highest) => {
     const upTo = reported.filter((one) => (one?.ballot ?? 0) <= (highest?.ballot ?? 0));
@@ -153,7 +157,10 @@ function mayPropose({ reported = [], acceptors }: Proposer, value: unknown): boo
   });
 }
 
-/** A proposer that starts a ballot and proposes a value only when its messages show which ones it has chosen. */
+/**
+ * A proposer that starts a ballot and proposes a value only when its messages show which ones it
+ * has chosen.
+ */
 function withOpenChoices(chart: Chart<'proposer'>): Chart<'proposer'> {
   const nextIn = ({ next }: AnyEventObject) => (typeof next === 'number' ? next : 0);
   const open = chart.provide({

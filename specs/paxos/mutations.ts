@@ -7,8 +7,9 @@ import type { roles } from './spec.ts';
 /**
  * Bugs in Paxos.
  *
- * The parameters are the smallest that show each bug. `steps` is the length of a shortest counterexample: starting a
- * ballot, a delivery, a crash and a restart are one step each. A broadcast belongs to the step that causes it.
+ * The parameters are the smallest that show each bug. `steps` is the length of a shortest
+ * counterexample: starting a ballot, a delivery, a crash and a restart are one step each. A
+ * broadcast belongs to the step that causes it.
  */
 export const mutations = {
   'no-adopt': {

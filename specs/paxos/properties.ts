@@ -10,8 +10,8 @@ import { isValueChosen, withVote, type Proposal, type Votes } from './votes.ts';
 type View = ViewOf<typeof roles>;
 
 /**
- * Whether a proposal is safe. It is if some majority has accepted nothing in lower ballots, or if the latest proposal
- * that this majority has accepted there has the same value.
+ * Whether a proposal is safe. It is if some majority has accepted nothing in lower ballots, or if
+ * the latest proposal that this majority has accepted there has the same value.
  */
 function isSafe(votes: Votes, acceptors: readonly ProcessId[], { ballot, value }: Proposal) {
   const lasts = acceptors.map((id) => votes[id]?.findLast((vote) => vote.ballot < ballot));
@@ -48,8 +48,8 @@ const election = (values: readonly string[]) =>
   });
 
 /**
- * The states of a monitor that tracks the chosen value. Each value is a state, and `contested` means that two values
- * are chosen.
+ * The states of a monitor that tracks the chosen value. Each value is a state, and `contested`
+ * means that two values are chosen.
  *
  * @param isChosen - Creates the guard which says that a value is chosen.
  */
@@ -92,8 +92,8 @@ const caution = (acceptors: readonly ProcessId[]) =>
   );
 
 /**
- * What must be true of all proposals and votes, including past ones. Monitors remember them all, while acceptors remember
- * only their last vote, and can lose it.
+ * What must be true of all proposals and votes, including past ones. Monitors remember them all,
+ * while acceptors remember only their last vote, and can lose it.
  */
 export const monitors = (given: { readonly proposers: number; readonly acceptors: number }) => {
   const acceptors = processIds('acceptor', given.acceptors);
@@ -199,8 +199,9 @@ export const properties = {
     {
       harm: 'no value is ever learned',
       source: 'Lamport 2001, §2.4',
-      // Every message that stays deliverable is eventually delivered. This has to hold for each kind of message
-      // separately: messages stay in the network, so a single one could be delivered forever.
+      // Every message that stays deliverable is eventually delivered. This has to hold for each
+      // kind of message separately: messages stay in the network, so a single one could be
+      // delivered forever.
       fairness: [
         ...(['prepare', 'promise', 'accept', 'accepted'] as const).map((message) =>
           weak({ kind: 'deliver', message }),
@@ -228,8 +229,8 @@ export const properties = {
     return new Set(accepted).size > 1;
   }),
 
-  // Every proposer except the last had enough promises, and sent its proposal. This can continue while there are
-  // ballots.
+  // Every proposer except the last had enough promises, and sent its proposal. This can continue
+  // while there are ballots.
   canDuel: reachable(
     'proposers preempt each other until no ballot is left, and no value is accepted',
     (view) => {

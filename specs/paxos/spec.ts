@@ -35,7 +35,8 @@ export const roles = (
   given: Omit<ValuesOf<typeof parameters>, 'prunes'> & { readonly prunes?: boolean },
 ) => {
   const { proposers, acceptors, learners, ballots, amnesias, prunes = false } = given;
-  // Smaller models keep every message, as the TLA+ specification does. After amnesia, old messages matter again.
+  // Smaller models keep every message, as the TLA+ specification does. After amnesia, old messages
+  // matter again.
   const dropsOld = (acceptors >= 5 || prunes) && amnesias === 0;
   const acceptorIds = processIds('acceptor', acceptors);
   return {
@@ -98,7 +99,8 @@ export const paxos = defineProtocol({
     full: '3 proposers, 3 acceptors, 3 ballots, a crash, and any loss or duplication of messages',
   },
   roles,
-  // Messages can be lost, duplicated and delayed: each one can be received now, later, repeatedly or never.
+  // Messages can be lost, duplicated and delayed: each one can be received now, later, repeatedly
+  // or never.
   network: { order: 'set', delivery: 'keeps' },
   faults: ({ crashes, amnesias }) => ({
     crash: {
@@ -121,7 +123,8 @@ export const paxos = defineProtocol({
     return {
       // With only one value, there is nothing to disagree about.
       ...(isOneValue && { canAdopt: 'violated', canSplit: 'violated' }),
-      // With two acceptors, both have to promise, so the proposer always learns about an accepted value.
+      // With two acceptors, both have to promise, so the proposer always learns about an accepted
+      // value.
       ...(acceptors <= (forgetful > 0 ? 1 : 2) && { canSplit: 'violated' }),
       // A proposer without a ballot can't preempt another one.
       ...(ballots < proposers && { canDuel: 'violated' }),

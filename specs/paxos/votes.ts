@@ -24,7 +24,8 @@ export function withVote(votes: Votes, acceptor: ProcessId, { ballot, value }: P
   const sorted = [...cast, { ballot, value }].sort(
     (one, other) => one.ballot - other.ballot || (one.value < other.value ? -1 : 1),
   );
-  // With the acceptors in one order, equal votes are equal in every way, and a check needn't compare them.
+  // With the acceptors in one order, equal votes are equal in every way, and a check needn't
+  // compare them.
   const all = Object.entries({ ...votes, [acceptor]: sorted });
   return Object.fromEntries(all.sort(([one], [other]) => (one < other ? -1 : 1)));
 }

@@ -23,7 +23,8 @@ type Ping = { readonly type: 'ping'; readonly round: number };
 type Pong = { readonly type: 'pong'; readonly round: number };
 
 /**
- * The pinger. In each round, it sends a ping to all pongers, and sends it again to those that have not replied in time.
+ * The pinger. In each round, it sends a ping to all pongers, and sends it again to those that have
+ * not replied in time.
  */
 const pinger = setup({
   types: {
@@ -31,7 +32,9 @@ const pinger = setup({
       readonly pongers: readonly ProcessId[];
       /** How many rounds there are. */
       readonly rounds: number;
-      /** How many times it sends its pings in a round before it gives up; `null` if it never does. */
+      /**
+       * How many times it sends its pings in a round before it gives up; `null` if it never does.
+       */
       readonly tries: number | null;
     },
     context: {} as {
@@ -175,7 +178,10 @@ function isWaiting(view: View): boolean {
   return view.process('pinger').matches('waiting');
 }
 
-/** A process checks whether others are up: the smallest protocol that shows the problems of distributed systems. */
+/**
+ * A process checks whether others are up: the smallest protocol that shows the problems of
+ * distributed systems.
+ */
 export const pingPong = defineProtocol({
   id: 'ping-pong',
   title: 'Ping-pong',

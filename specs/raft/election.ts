@@ -11,7 +11,10 @@ export interface LogEnd {
   readonly lastLogTerm: number;
 }
 
-/** RequestVote RPC. Candidate to server: vote for me. Every message also has its sender, `from`: here, the candidateId. */
+/**
+ * RequestVote RPC. Candidate to server: vote for me. Every message also has its sender, `from`:
+ * here, the candidateId.
+ */
 export interface RequestVote extends LogEnd {
   readonly type: 'requestVote';
   /** The candidate's term. */
@@ -32,8 +35,8 @@ export function asCandidate({ currentTerm, log }: Pick<Server, 'currentTerm' | '
 }
 
 /**
- * Whether a candidate's log is at least as up-to-date as a voter's: its last entry has a later term, or the same term
- * and at least the same index.
+ * Whether a candidate's log is at least as up-to-date as a voter's: its last entry has a later
+ * term, or the same term and at least the same index.
  *
  * Source: Ongaro & Ousterhout 2014, §5.4.1.
  */
@@ -67,7 +70,8 @@ export const election = setup({
     isCurrent: ({ context, event }) => 'term' in event && event.term === context.currentTerm,
     isStale: ({ context, event }) => 'term' in event && event.term < context.currentTerm,
 
-    // RequestVote RPC: the term is current (rule 1), the vote is free, and the candidate's log is up-to-date (rule 2).
+    // RequestVote RPC: the term is current (rule 1), the vote is free, and the candidate's log is
+    // up-to-date (rule 2).
     mayVote: ({ context: { currentTerm, votedFor, log }, event }) => {
       assertEvent(event, 'requestVote');
       const isFree = votedFor === null || votedFor === event.from;
@@ -123,6 +127,7 @@ export const election = setup({
       return { type: 'vote', term: context.currentTerm, voteGranted };
     }),
   },
-  // A check lets any timer fire at any moment, whatever its length. That covers every randomized timeout.
+  // A check lets any timer fire at any moment, whatever its length. That covers every randomized
+  // timeout.
   delays: { electionTimeout: 300, retry: 400 },
 });

@@ -8,7 +8,8 @@ import type { Given, View } from './parameters.ts';
 import type { roles } from './spec.ts';
 import { startsWith } from './state.ts';
 
-// The properties beyond figure 3 that belong to no single extension. OO is Ongaro & Ousterhout 2014.
+// The properties beyond figure 3 that belong to no single extension. OO is Ongaro &
+// Ousterhout 2014.
 
 const { invariant, stepInvariant, reachable, refines } = propertiesFor<typeof roles>();
 
@@ -19,10 +20,15 @@ const leadersIn = (view: View) => view.all('server').filter((server) => server.m
 const haveAllApplied = (view: View) =>
   view.all('server').every(({ context }) => context.commitIndex > 0);
 
-/** The maximum length of the log. Entries that end a joint membership are not requested by clients. */
+/**
+ * The maximum length of the log. Entries that end a joint membership are not requested by clients.
+ */
 const slotsFor = ({ entries, joint }: Given) => Math.max(joint ? 2 * entries : entries, 1);
 
-/** The commands that any server has applied at this index, including before a crash. No-ops don't count. */
+/**
+ * The commands that any server has applied at this index, including before a crash. No-ops don't
+ * count.
+ */
 function chosenFor(index: number, view: View): readonly string[] {
   const { applied } = view.monitor('stateMachineSafety').context;
   const logs = view
@@ -60,8 +66,8 @@ export const properties = {
     { harm: 'an applied entry lacks a majority', source: 'OO §5.3' },
   ),
 
-  // Without it, a leader that counts refusals and replies of old terms is correct in all small sizes. Five servers drop
-  // old replies as obsolete, so a property can't read them.
+  // Without it, a leader that counts refusals and replies of old terms is correct in all small
+  // sizes. Five servers drop old replies as obsolete, so a property can't read them.
   matchesAcknowledged: stepInvariant(
     'a leader raises the matchIndex of a server only to an index that this server has acknowledged in its term',
     (before, after) =>

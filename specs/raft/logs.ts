@@ -24,8 +24,9 @@ import {
 type Process = LoggedProcess<FullChart>;
 
 /**
- * What figure 2 allows a real server to send. The chart sends one entry at a time, to all servers at once, and leaves out
- * replies that carry no information. `faultline validate` accepts the other choices, too.
+ * What figure 2 allows a real server to send. The chart sends one entry at a time, to all servers
+ * at once, and leaves out replies that carry no information. `faultline validate` accepts the other
+ * choices, too.
  *
  * Source: Ongaro & Ousterhout 2014, figure 2; Ongaro 2014, §3.8 and §10.2.2.
  */
@@ -86,7 +87,10 @@ function judgeRequest(message: LoggedMessage, { context, matches }: Process): Se
   }
 }
 
-/** A leader may send any part of its log: that covers heartbeats, batches, pipelining and every way to backtrack. */
+/**
+ * A leader may send any part of its log: that covers heartbeats, batches, pipelining and every way
+ * to backtrack.
+ */
 function judgeEntries(message: LoggedMessage, context: FullServer): SendVerdict {
   const { type, term, prevLogIndex, prevLogTerm, leaderCommit } = message;
   const { log } = context;
@@ -124,7 +128,10 @@ function judgeVote(message: LoggedMessage, request: RequestVote, after: FullServ
   return hasFields(message, reply) ? { type: 'vote', ...reply } : demand(reply);
 }
 
-/** The reply of figure 2 has no index, so it may be missing. In a refusal, it may also be any hint for backtracking. */
+/**
+ * The reply of figure 2 has no index, so it may be missing. In a refusal, it may also be any hint
+ * for backtracking.
+ */
 function judgeAppended(
   message: LoggedMessage,
   request: Pick<AppendEntries, 'term' | 'prevLogIndex' | 'prevLogTerm' | 'entries'>,
@@ -151,7 +158,10 @@ function judgeAppended(
   return message.index === index ? { ...reply, index } : demand({ term, success, index });
 }
 
-/** Some implementations start in term 1 instead of 0, so their first election takes two timeouts of the chart. */
+/**
+ * Some implementations start in term 1 instead of 0, so their first election takes two timeouts of
+ * the chart.
+ */
 function impliedTimeouts(
   { type, term }: LoggedMessage,
   { context, matches }: Process,
@@ -167,7 +177,10 @@ function impliedTimeouts(
 
 const noOps: readonly unknown[] = [null, '', 'noop', 'no-op'];
 
-/** New entries reveal the requests of clients, if a log has none. The no-op that starts a term needs no request. */
+/**
+ * New entries reveal the requests of clients, if a log has none. The no-op that starts a term needs
+ * no request.
+ */
 function impliedCommands(message: LoggedMessage, { context }: Process, areLogged: boolean) {
   const { log, currentTerm } = context;
   const { type, prevLogIndex } = message;
@@ -195,7 +208,10 @@ function rememberingTransfers(chart: FullChart): FullChart {
   });
 }
 
-/** The sources let a non-member start an election, and demand no entry of it. `leadersBelong` still judges the outcome. */
+/**
+ * The sources let a non-member start an election, and demand no entry of it. `leadersBelong` still
+ * judges the outcome.
+ */
 function allowingAnyCandidate(chart: FullChart): FullChart {
   return chart.provide({
     guards: { isOutside: () => false },

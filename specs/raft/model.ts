@@ -25,7 +25,10 @@ export const roles = ({ servers }: Given) => ({
   }),
 });
 
-/** Terms and logs can grow forever, so the search goes on only while every server is within these bounds. */
+/**
+ * Terms and logs can grow forever, so the search goes on only while every server is within these
+ * bounds.
+ */
 export const bounds = {
   terms: ({ currentTerm }: Server, { terms }: Given) => currentTerm <= terms,
   entries: ({ log }: Server, { entries }: Given) => log.length <= entries,
@@ -33,7 +36,10 @@ export const bounds = {
     votedFor !== id || servers.indexOf(id) < candidates,
 };
 
-/** Raft as in figure 2 of Ongaro & Ousterhout 2014, with the five guarantees of figure 3. Timers can fire at any moment. */
+/**
+ * Raft as in figure 2 of Ongaro & Ousterhout 2014, with the five guarantees of figure 3. Timers can
+ * fire at any moment.
+ */
 export const model = defineProtocol({
   id: 'raft-model',
   title: 'Raft, figure 2',

@@ -6,7 +6,8 @@ import type { FullChart } from './extensions/server.ts';
 import type { roles } from './spec.ts';
 import type { Persistent } from './state.ts';
 
-// These bugs change only what the core has, so they apply to the chart of `model.ts` and to every extension of it.
+// These bugs change only what the core has, so they apply to the chart of `model.ts` and to every
+// extension of it.
 
 /** A server that votes by another rule, in the term of the request. */
 export const votingIf = (
@@ -54,7 +55,10 @@ function ignoringTerms(chart: FullChart): FullChart {
   });
 }
 
-/** A follower that trusts the commitIndex of any request, and a leader that also sends heartbeats without an entry. */
+/**
+ * A follower that trusts the commitIndex of any request, and a leader that also sends heartbeats
+ * without an entry.
+ */
 function trustingHeartbeats(chart: FullChart): FullChart {
   const correct = rulesOf(chart);
   return chart.provide({
@@ -78,8 +82,9 @@ function trustingHeartbeats(chart: FullChart): FullChart {
 /**
  * Bugs in Raft.
  *
- * The parameters are the smallest that show each bug. `steps` is the length of a shortest counterexample: a stimulus, a
- * delivery, a message loss, a timeout, a crash and a restart are one step each.
+ * The parameters are the smallest that show each bug. `steps` is the length of a shortest
+ * counterexample: a stimulus, a delivery, a message loss, a timeout, a crash and a restart are one
+ * step each.
  */
 export const mutations = {
   'vote-twice': {
@@ -167,8 +172,8 @@ export const mutations = {
       },
     },
   },
-  // In this model, every appendEntries has the next entry, if there is one. It takes an empty heartbeat, as in figure
-  // 2, to show this bug.
+  // In this model, every appendEntries has the next entry, if there is one. It takes an empty
+  // heartbeat, as in figure 2, to show this bug.
   'commit-not-clamped': {
     says: 'a follower adopts the commitIndex of a heartbeat without comparing the logs',
     violates: 'stateMachineSafety',

@@ -34,8 +34,8 @@ export const properties = {
 };
 
 /**
- * Three guarantees are about the whole history. Their monitors remember what the servers have observed: `elected` when
- * one wins an election, and `applied` when one applies entries.
+ * Three guarantees are about the whole history. Their monitors remember what the servers have
+ * observed: `elected` when one wins an election, and `applied` when one applies entries.
  */
 export const monitors = {
   electionSafety: monitor('at most one leader is elected in a term', oneLeaderPerTerm(), {
@@ -77,7 +77,9 @@ function oneLeaderPerTerm() {
   );
 }
 
-/** Remembers the longest log that any server has applied. Every other applied log must be its start. */
+/**
+ * Remembers the longest log that any server has applied. Every other applied log must be its start.
+ */
 function oneAppliedLog() {
   return observer<{ readonly applied: Log }>(
     { applied: [] },
@@ -110,7 +112,9 @@ function areComplete({ committed, elected }: History): boolean {
   );
 }
 
-/** A leader of an old term can commit after a later election, so this monitor compares after both. */
+/**
+ * A leader of an old term can commit after a later election, so this monitor compares after both.
+ */
 function completeLeaders() {
   return setup({
     types: {

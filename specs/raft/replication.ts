@@ -29,11 +29,17 @@ export interface Appended {
   /** The server's term. */
   readonly term: number;
   readonly success: boolean;
-  /** On success, the index up to which the logs agree; otherwise, the prevLogIndex that didn't match. */
+  /**
+   * On success, the index up to which the logs agree; otherwise, the prevLogIndex that didn't
+   * match.
+   */
   readonly index: number;
 }
 
-/** The request for a follower: the entry at its nextIndex, or a heartbeat if the log ends before that index. */
+/**
+ * The request for a follower: the entry at its nextIndex, or a heartbeat if the log ends before
+ * that index.
+ */
 export function requestFor(context: Server, to: ProcessId): AppendEntries {
   const { currentTerm, log, commitIndex, nextIndex } = context;
   const prevLogIndex = (nextIndex[to] ?? 1) - 1;
@@ -47,14 +53,17 @@ export function requestFor(context: Server, to: ProcessId): AppendEntries {
   };
 }
 
-/** AppendEntries RPC, rule 2: whether a log has the entry before the new ones, with the same term. */
+/**
+ * AppendEntries RPC, rule 2: whether a log has the entry before the new ones, with the same term.
+ */
 export function hasPrevious(log: Log, { prevLogIndex, prevLogTerm }: AppendEntries): boolean {
   return prevLogIndex <= log.length && termAt(log, prevLogIndex) === prevLogTerm;
 }
 
 /**
- * AppendEntries RPC, rules 3 and 4: appends the entries that the log lacks. If a new entry conflicts with an existing
- * one, the existing entry and all that follow it are deleted. Without a conflict, nothing is deleted.
+ * AppendEntries RPC, rules 3 and 4: appends the entries that the log lacks. If a new entry
+ * conflicts with an existing one, the existing entry and all that follow it are deleted. Without a
+ * conflict, nothing is deleted.
  */
 export function appendTo(log: Log, prevLogIndex: number, entries: Log): Log {
   const first = entries.findIndex(({ term }, at) => termAt(log, prevLogIndex + 1 + at) !== term);
@@ -63,8 +72,8 @@ export function appendTo(log: Log, prevLogIndex: number, entries: Log): Log {
 }
 
 /**
- * The last rule for leaders: the highest index N whose entry has the current term, and which a majority has stored.
- * Earlier entries are committed with it, regardless of their terms.
+ * The last rule for leaders: the highest index N whose entry has the current term, and which a
+ * majority has stored. Earlier entries are committed with it, regardless of their terms.
  *
  * Source: Ongaro & Ousterhout 2014, §5.4.2. Figure 8 shows why the term matters.
  */
@@ -76,7 +85,10 @@ export function committable(leader: Server, majorityIndex: number): number {
   return commitIndex;
 }
 
-/** The highest index that a majority has stored, as far as the leader knows. The leader itself has its whole log. */
+/**
+ * The highest index that a majority has stored, as far as the leader knows. The leader itself has
+ * its whole log.
+ */
 function storedByMajority({ id, servers, log, matchIndex }: Server): number {
   for (let index = log.length; index > 0; index -= 1) {
     const having = servers.filter((other) => other === id || (matchIndex[other] ?? 0) >= index);
@@ -85,7 +97,10 @@ function storedByMajority({ id, servers, log, matchIndex }: Server): number {
   return 0;
 }
 
-/** The rule for all servers: apply the log up to commitIndex. The monitors stand in for the state machine. */
+/**
+ * The rule for all servers: apply the log up to commitIndex. The monitors stand in for the state
+ * machine.
+ */
 function appliedOf({ currentTerm, log, commitIndex }: Server): Applied {
   return { type: 'applied', term: currentTerm, entries: log.slice(0, commitIndex) };
 }
@@ -99,8 +114,8 @@ function forOthers(context: Server, value: number) {
  * How a leader replicates its log, and when it commits.
  *
  * Source: Ongaro & Ousterhout 2014, §5.3, §5.4 and figure 2.
- * Differs: an `appended` reply names its index, since replies can be late or duplicated; `appendEntries` has at most one
- * entry.
+ * Differs: an `appended` reply names its index, since replies can be late or duplicated;
+ * `appendEntries` has at most one entry.
  */
 export const replication = election.extend({
   guards: {
@@ -115,11 +130,13 @@ export const replication = election.extend({
       assertEvent(event, 'appended');
       return event.term === context.currentTerm && event.success;
     },
-    // Only a refusal of the entry at nextIndex counts, because refusals of other entries can arrive late.
+    // Only a refusal of the entry at nextIndex counts, because refusals of other entries can arrive
+    // late.
     hasRefused: ({ context: { currentTerm, nextIndex }, event }) => {
       assertEvent(event, 'appended');
       const { term, success, index, from } = event;
-      // All logs match at index 0, so this refusal answers a request from an earlier term of the same leader.
+      // All logs match at index 0, so this refusal answers a request from an earlier term of the
+      // same leader.
       if (index === 0) return false;
       return term === currentTerm && !success && nextIndex[from] === index + 1;
     },

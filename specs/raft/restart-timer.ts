@@ -2,8 +2,9 @@ import { sharedEffect } from 'faultline';
 import { raise } from 'xstate';
 
 /**
- * An action that starts a timer of `after` again when it has fired. Unlike `reenter`, it leaves the state's other timers
- * running. It uses the name that XState gives the timer, so leaving the state cancels the timer as usual.
+ * An action that starts a timer of `after` again when it has fired. Unlike `reenter`, it leaves the
+ * state's other timers running. It uses the name that XState gives the timer, so leaving the state
+ * cancels the timer as usual.
  *
  * @param delay - The key in `after`.
  * @param stateId - The ID of the state: `'server.candidate'`.

@@ -34,7 +34,8 @@ import { monitors, properties } from './properties.ts';
 import type * as state from './state.ts';
 import { survivors } from './survivors.ts';
 
-// To learn Raft, read `model.ts` and `chart.ts`. This file joins that model with its extensions, the lab and the pages.
+// To learn Raft, read `model.ts` and `chart.ts`. This file joins that model with its extensions,
+// the lab and the pages.
 
 export { logMonitors } from '../consensus/log-monitors.ts';
 export { fullServer as server } from './extensions/server.ts';

@@ -3,8 +3,8 @@ import type { RequestVote, Vote } from './election.ts';
 import type { AppendEntries, Appended } from './replication.ts';
 
 /**
- * The context of a server: the box "State" of figure 2. There is no `lastApplied`, because a server applies an entry in the
- * step in which it learns that the entry is committed.
+ * The context of a server: the box "State" of figure 2. There is no `lastApplied`, because a server
+ * applies an entry in the step in which it learns that the entry is committed.
  */
 export interface Server extends Persistent {
   readonly id: ProcessId;
@@ -26,7 +26,10 @@ export interface Server extends Persistent {
   readonly matchIndex: Readonly<Record<ProcessId, number>>;
 }
 
-/** Persistent state on all servers. A server writes it to stable storage before it replies, so it survives a crash: see `durable` in `model.ts`. */
+/**
+ * Persistent state on all servers. A server writes it to stable storage before it replies, so it
+ * survives a crash: see `durable` in `model.ts`.
+ */
 export interface Persistent {
   /** The latest term that the server has seen. */
   readonly currentTerm: number;

@@ -11,7 +11,8 @@ export type Ack = { readonly type: 'ack'; readonly fence: number };
 export type Stale = { readonly type: 'stale'; readonly fence: number };
 
 /**
- * Whether a resource accepts this fencing token. An equal one is fine, since a holder may write more than once.
+ * Whether a resource accepts this fencing token. An equal one is fine, since a holder may write
+ * more than once.
  *
  * @param last - The fencing token of the last accepted request; 0 before the first.
  */
@@ -42,10 +43,12 @@ export const comesLate = [
 ] as const;
 
 /**
- * Transitions that check the fencing token before anything else. They refuse an old one, and store a new one. Put them
- * before the other transitions of a resource. The chart has to provide these guards and actions.
+ * Transitions that check the fencing token before anything else. They refuse an old one, and store
+ * a new one. Put them before the other transitions of a resource. The chart has to provide these
+ * guards and actions.
  *
- * Source: Kleppmann 2016, "How to do distributed locking", section "Making the lock safe with fencing".
+ * Source: Kleppmann 2016, "How to do distributed locking", section "Making the lock safe with
+ * fencing".
  */
 export const fencing = [
   { guard: 'isLate', actions: 'refuse' },
@@ -53,9 +56,11 @@ export const fencing = [
 ] as const;
 
 /**
- * The storage that the lock protects. It checks the fencing token of each write, and refuses late ones.
+ * The storage that the lock protects. It checks the fencing token of each write, and refuses late
+ * ones.
  *
- * Source: Kleppmann 2016, "How to do distributed locking", section "Making the lock safe with fencing".
+ * Source: Kleppmann 2016, "How to do distributed locking", section "Making the lock safe with
+ * fencing".
  * Left out: the content of the writes.
  */
 export const resource = setup({

@@ -26,8 +26,8 @@ export const clockJumps = {
 /**
  * Bugs in the lock.
  *
- * The parameters are the smallest that show each bug. A stimulus (`acquire`, `work`, `release`), a delivery, a tick,
- * the expiry of a key, a pause and a resumption are one step each.
+ * The parameters are the smallest that show each bug. A stimulus (`acquire`, `work`, `release`), a
+ * delivery, a tick, the expiry of a key, a pause and a resumption are one step each.
  */
 export const mutations = {
   'del-without-token': {

@@ -13,8 +13,8 @@ const { invariant, stepInvariant, reachable, deadlockFree, leadsTo } =
   propertiesFor<typeof roles>();
 
 /**
- * Timers fire, time passes, and processes restart and resume. Clients don't have to release the lock, and messages
- * don't have to arrive.
+ * Timers fire, time passes, and processes restart and resume. Clients don't have to release the
+ * lock, and messages don't have to arrive.
  */
 const timeGoesOn = [weak('timeout'), weak('tick'), weak('restart'), weak('resume')];
 

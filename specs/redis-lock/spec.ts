@@ -31,7 +31,10 @@ export type CompareAndExpire = redis.CompareAndExpire & Lifetime;
 /** The time to live in milliseconds. Only the ready-made role lets a client choose it. */
 type Lifetime = { readonly px?: number };
 
-/** The Redis server of `server.ts`. Its requests can also name a time to live, for the ready-made role. */
+/**
+ * The Redis server of `server.ts`. Its requests can also name a time to live, for the ready-made
+ * role.
+ */
 export const server = extendChart(
   redis.server,
   { events: {} as Received<Set | CompareAndDelete | CompareAndExpire> },
@@ -39,11 +42,13 @@ export const server = extendChart(
 );
 
 /**
- * A client. It acquires the lock, writes while it holds it, and stops using it when the validity time is over.
+ * A client. It acquires the lock, writes while it holds it, and stops using it when the validity
+ * time is over.
  *
- * Source: Redis 2024, "Distributed Locks with Redis"; Kleppmann 2016, "How to do distributed locking".
- * Differs: the client doesn't use the lock while it waits for an extension, although the old validity time may not be
- * over.
+ * Source: Redis 2024, "Distributed Locks with Redis"; Kleppmann 2016, "How to do distributed
+ * locking".
+ * Differs: the client doesn't use the lock while it waits for an extension, although the old
+ * validity time may not be over.
  * Left out: the reply to a release.
  */
 const client = setup({
@@ -125,7 +130,8 @@ const client = setup({
     fence: null,
   }),
   initial: 'idle',
-  // The lock is granted after the client has given up. Its release may have arrived before the request.
+  // The lock is granted after the client has given up. Its release may have arrived before the
+  // request.
   on: { ok: { actions: withEvent('releaseLateGrant') } },
   states: {
     idle: {
@@ -145,8 +151,8 @@ const client = setup({
       on: { ok: { guard: withEvent('isCurrent') } },
       after: {
         validity: [
-          // The client lets the lock expire instead of releasing it, so that no other client gets it before the last
-          // write has arrived.
+          // The client lets the lock expire instead of releasing it, so that no other client gets
+          // it before the last write has arrived.
           { guard: 'hasLock', target: 'idle' },
           { target: 'idle', actions: 'releaseLock' },
         ],
@@ -186,7 +192,8 @@ const client = setup({
             },
           },
         },
-        // The client doesn't know yet whether the key still existed, or when the server extended it.
+        // The client doesn't know yet whether the key still existed, or when the server extended
+        // it.
         extending: {
           on: {
             extended: { guard: withEvent('isCurrent'), target: 'holding' },

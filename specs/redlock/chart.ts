@@ -4,8 +4,8 @@ import { assign, setup } from 'xstate';
 import type { CompareAndDelete, Nil, Ok, Set, Token } from './server.ts';
 
 /**
- * A Redlock client. It asks all instances for the lock in parallel. It holds the lock if a majority granted it
- * and the validity time, which starts before the first request, is not over.
+ * A Redlock client. It asks all instances for the lock in parallel. It holds the lock if a majority
+ * granted it and the validity time, which starts before the first request, is not over.
  *
  * Source: Redis 2024, "Distributed Locks with Redis", section "The Redlock Algorithm".
  * Left out: the random delay before the next attempt, and replies that arrive after the timeout.
@@ -83,7 +83,8 @@ export const client = setup({
       },
     },
     trying: {
-      // Steps 1, 3 and 4: the validity time starts before the first request, also for a lock that is held.
+      // Steps 1, 3 and 4: the validity time starts before the first request, also for a lock that
+      // is held.
       after: { validity: 'releasing' },
       initial: 'asking',
       states: {

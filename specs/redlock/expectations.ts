@@ -26,9 +26,11 @@ function brokenIn({
 }: Parameters) {
   const { amnesias, delayed, drifts, margin } = failing;
   const forgets = crashes > 0 && amnesias > 0 && !delayed;
-  // Two majorities share a server. With an odd number of servers it may be a single one, and that one may be faulty.
+  // Two majorities share a server. With an odd number of servers it may be a single one, and that
+  // one may be faulty.
   const isShared = clients > 1 && nodes % 2 === 1;
-  // A client that has asked all servers has a key to spare, unless one was down, late, or still had an older key.
+  // A client that has asked all servers has a key to spare, unless one was down, late, or still had
+  // an older key.
   const canLackSpare =
     asks === 'majority' || nodes === 1 || crashes > 0 || delay > 0 || clients * attempts > 2;
   return {
@@ -65,13 +67,15 @@ function outOfReachIn({ nodes, clients, attempts, extensions, delay, ...failing 
   const survivesDrift = drifts < margin || hasSpare;
   return {
     ...(crashes === 0 && { canHoldWithoutOne: violated }),
-    // It takes enough clients to hold all servers that are up, each without a majority, and at least two.
+    // It takes enough clients to hold all servers that are up, each without a majority, and at
+    // least two.
     ...(clients * Math.floor(nodes / 2) < Math.max(2, nodes - crashes) && { canSplit: violated }),
     ...(turns === 1 && { canHoldInTurn: violated }),
     // A delayed server refuses all requests after a restart.
     ...(turns === 1 && !(delayed && crashes > 0) && { canBeRefused: violated }),
     ...(extensions === 0 && { canHoldOn: violated }),
-    // Keys outlive the validity time, so this takes a server that is down or slow, or a wrong clock.
+    // Keys outlive the validity time, so this takes a server that is down or slow, or a wrong
+    // clock.
     ...((extensions === 0 || (delay + pauses + crashes === 0 && survivesDrift)) && {
       canFailToHoldOn: violated,
     }),

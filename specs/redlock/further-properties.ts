@@ -11,7 +11,8 @@ const { reachable, deadlockFree, leadsTo } = propertiesFor<typeof roles>();
 
 /** The guarantees that `model.ts` leaves out, and situations that can occur. */
 export const properties = {
-  // Only for one attempt: the request of a second one can overtake the deletion of the client's own keys.
+  // Only for one attempt: the request of a second one can overtake the deletion of the client's own
+  // keys.
   servesLone: leadsTo(
     'a client without competition acquires the lock when it asks, even if a server is down',
     {
@@ -27,7 +28,8 @@ export const properties = {
     },
   ),
 
-  // One client is enough to show it. Without this property, servers that only let keys expire would be correct.
+  // One client is enough to show it. Without this property, servers that only let keys expire would
+  // be correct.
   releaseFrees: leadsTo(
     "a server deletes a released key and doesn't wait for it to expire, unless the server is down or the network fails",
     {

@@ -56,12 +56,13 @@ const holders = observer<{ readonly claims: readonly Claim[] }>(
 /**
  * The safety properties of a lock, for any implementation. Its clients observe:
  *
- * - `{ type: 'acquired', at: Date.now(), until }`, when they get or extend the lock. A client relies on the lock before
- *   the time `until`. For a lock that doesn't expire, leave out both times.
+ * - `{ type: 'acquired', at: Date.now(), until }`, when they get or extend the lock. A client
+ *   relies on the lock before the time `until`. For a lock that doesn't expire, leave out both
+ *   times.
  * - `{ type: 'released' }`, before they give the lock back.
  *
- * Both can name one of several locks in the field `lock`. The times of different clients are compared, so declare `timed`
- * timeouts. A crash doesn't release a lock.
+ * Both can name one of several locks in the field `lock`. The times of different clients are
+ * compared, so declare `timed` timeouts. A crash doesn't release a lock.
  */
 export const lockMonitors = {
   mutualExclusion: monitor('no client acquires a lock on which another client relies', holders, {

@@ -6,8 +6,8 @@ import type { roles } from './spec.ts';
 /**
  * Bugs in a Redlock client or server, and faults that Redlock doesn't tolerate.
  *
- * The parameters are the smallest that show each bug. A stimulus, a delivery, a tick, the expiry of a key, a crash, a
- * restart, a pause and a resumption are one step each.
+ * The parameters are the smallest that show each bug. A stimulus, a delivery, a tick, the expiry of
+ * a key, a crash, a restart, a pause and a resumption are one step each.
  */
 export const mutations = {
   minority: {

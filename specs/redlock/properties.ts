@@ -30,7 +30,8 @@ export const properties = {
     },
   ),
 
-  // Only for limited attempts: otherwise clients can take turns so quickly that a majority is never free.
+  // Only for limited attempts: otherwise clients can take turns so quickly that a majority is never
+  // free.
   deadlockFreedom: leadsTo(
     'the lock is eventually free again on a majority of the servers, whatever happens to its holder',
     { whenever: (view) => !isMajorityFree(view), eventually: isMajorityFree },
@@ -65,7 +66,8 @@ export const properties = {
 
   ownerOnlyRelease: stepInvariant(
     'a server deletes a key before it expires only if its owner has released it',
-    // A step changes at most one server, so counts tell what it did. They keep the symbolic search fast.
+    // A step changes at most one server, so counts tell what it did. They keep the symbolic search
+    // fast.
     (before, after) => {
       const owners = before.all('client').filter((client) => client.matches('trying'));
       const isInUse = ({ alive, context: { key } }: Node) =>

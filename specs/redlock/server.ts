@@ -5,8 +5,10 @@ import { assign, setup } from 'xstate';
 /**
  * A Redis server with one key that expires, and a counter. Commands are atomic.
  *
- * Source: Redis 2024, "Distributed Locks with Redis", section "Correct Implementation with a Single Instance".
- * Differs: after a restart, the key gets its full time to live again. Redis stores the time at which it expires.
+ * Source: Redis 2024, "Distributed Locks with Redis", section "Correct Implementation with a Single
+ * Instance".
+ * Differs: after a restart, the key gets its full time to live again. Redis stores the time at
+ * which it expires.
  * Left out: other keys.
  */
 export const server = setup({
@@ -78,7 +80,10 @@ export const server = setup({
   },
 });
 
-/** The value of the key: the client that has set it, and the number of its attempt. It stands for a random string. */
+/**
+ * The value of the key: the client that has set it, and the number of its attempt. It stands for a
+ * random string.
+ */
 export interface Token {
   readonly client: ProcessId;
   /** Starts with 1. */
@@ -106,7 +111,10 @@ export type Extended = { readonly type: 'extended'; readonly token: Token };
 /** The key doesn't exist, or has another value (0). */
 export type NotExtended = { readonly type: 'notExtended'; readonly token: Token };
 
-/** Whether two tokens are equal, which means that the key belongs to the client. `null` means that there is no key. */
+/**
+ * Whether two tokens are equal, which means that the key belongs to the client. `null` means that
+ * there is no key.
+ */
 export function isSame(key: Token | null, token: Token): boolean {
   return key?.client === token.client && key.attempt === token.attempt;
 }

@@ -19,11 +19,15 @@ import { mutations } from './mutations.ts';
 import { properties } from './properties.ts';
 import { survivors } from './survivors.ts';
 
-// To learn Redlock, read `model.ts` and `chart.ts`. This file joins that model with its extensions, the lab and the pages.
+// To learn Redlock, read `model.ts` and `chart.ts`. This file joins that model with its extensions,
+// the lab and the pages.
 
 export { lockMonitors } from './monitors.ts';
 
-/** A client that asks the servers in turn. Its input lets it extend the lock, and derive fencing tokens. */
+/**
+ * A client that asks the servers in turn. Its input lets it extend the lock, and derive fencing
+ * tokens.
+ */
 export const client = fencing.withFencing(
   lockExtension.extendingLock(inTurn.askingInTurn(extensible)),
 );
@@ -62,7 +66,10 @@ export const roles = (
   };
 };
 
-/** A lock on several independent Redis servers. A client holds it when a majority has granted it in time. */
+/**
+ * A lock on several independent Redis servers. A client holds it when a majority has granted it in
+ * time.
+ */
 export const redlock = defineProtocol({
   id: 'redlock',
   title: 'Redlock',

@@ -7,19 +7,24 @@ import { mutations } from './mutations.ts';
 import { logsOf, startsWith, type Log } from './logs.ts';
 
 /**
- * A group that replicates a log. Entries are never removed, and the leader always has the whole log.
+ * A group that replicates a log. Entries are never removed, and the leader always has the whole
+ * log.
  *
- * A lost leader may leave entries of which it is unknown whether they are replicated. The next leader starts with or
- * without them.
+ * A lost leader may leave entries of which it is unknown whether they are replicated. The next
+ * leader starts with or without them.
  *
- * Source: Ongaro & Ousterhout 2014, figure 3 (leader completeness and state machine safety), as a chart.
+ * Source: Ongaro & Ousterhout 2014, figure 3 (leader completeness and state machine safety), as a
+ * chart.
  */
 const group = setup({
   types: {
     context: {} as {
       /** The entries that a majority has stored. They are guaranteed to stay. */
       readonly log: Log;
-      /** The log of the leader, including entries that are only proposed. Empty if there is no leader. */
+      /**
+       * The log of the leader, including entries that are only proposed. Empty if there is no
+       * leader.
+       */
       readonly known: Log;
     },
     events: {} as
@@ -90,7 +95,10 @@ const parameters = {
   }),
 };
 
-/** One process stands for the whole group. All its events are stimuli, because no process causes them here. */
+/**
+ * One process stands for the whole group. All its events are stimuli, because no process causes
+ * them here.
+ */
 export const roles = ({ entries, values }: ValuesOf<typeof parameters>) => {
   const logs = logsOf(entries, processIds('v', values));
   const [, ...longer] = logs;
@@ -109,7 +117,8 @@ export const roles = ({ entries, values }: ValuesOf<typeof parameters>) => {
 /**
  * A replicated group as a single process: its log is never lost, but its leader can be.
  *
- * Left out: the processes of the group, messages and terms. It is not guaranteed that a new leader is elected.
+ * Left out: the processes of the group, messages and terms. It is not guaranteed that a new leader
+ * is elected.
  */
 export const replicatedGroup = defineProtocol({
   id: 'replicated-group',

@@ -4,9 +4,11 @@ import { mutations as ofService } from '../replicated-service/mutations.ts';
 import type { roles } from './spec.ts';
 
 /**
- * Bugs in the lease, and in how the service uses it. Most of them are bugs of the two specs it consists of.
+ * Bugs in the lease, and in how the service uses it. Most of them are bugs of the two specs it
+ * consists of.
  *
- * The parameters are the smallest that show each bug. A stimulus, a delivery, a tick and a timeout are one step each.
+ * The parameters are the smallest that show each bug. A stimulus, a delivery, a tick and a timeout
+ * are one step each.
  */
 export const mutations = {
   'epoch-not-incremented': {

@@ -41,9 +41,9 @@ const tellReplica = emit(({ context: { resource, epoch } }: { readonly context: 
 }));
 
 /**
- * A candidate that acquires the lease on behalf of a replica. When it gets the lease, it tells the replica to lead
- * under the number of the lease. When it loses the lease, it doesn't tell the replica, which would learn about it too
- * late anyway.
+ * A candidate that acquires the lease on behalf of a replica. When it gets the lease, it tells the
+ * replica to lead under the number of the lease. When it loses the lease, it doesn't tell the
+ * replica, which would learn about it too late anyway.
  *
  * Source: Gray & Cheriton 1989, §2; Kleppmann 2016, "Making the lock safe with fencing".
  */
@@ -51,7 +51,10 @@ const candidateOfReplica = alterChart(candidate, {
   states: { leader: { entry: tellReplica } },
 });
 
-/** The highest epoch explored: one for each term, and one for a duplicate request. The interface has at most 6. */
+/**
+ * The highest epoch explored: one for each term, and one for a duplicate request. The interface has
+ * at most 6.
+ */
 const epochsMax = ({ candidates, terms }: ValuesOf<typeof parameters>) =>
   Math.min(candidates * terms + 1, 6);
 
@@ -70,7 +73,9 @@ const parameters = {
   crashes: integer({ min: 0, max: 2, says: 'how many crashes of replicas in total' }),
 };
 
-/** The store that grants the lease, the replicas, and a candidate for each replica that can lead. */
+/**
+ * The store that grants the lease, the replicas, and a candidate for each replica that can lead.
+ */
 export const roles = ({ replicas, candidates, terms }: ValuesOf<typeof parameters>) => {
   const ids = processIds('replica', replicas);
   return {
@@ -89,7 +94,10 @@ export const roles = ({ replicas, candidates, terms }: ValuesOf<typeof parameter
   };
 };
 
-/** The replicated service, with leaders elected by the leader lease. It combines the charts of both specs. */
+/**
+ * The replicated service, with leaders elected by the leader lease. It combines the charts of both
+ * specs.
+ */
 export const replicatedServiceByLease = defineProtocol({
   id: 'replicated-service-by-lease',
   title: 'Replicated service whose leaders have leases',
@@ -140,8 +148,8 @@ export const replicatedServiceByLease = defineProtocol({
       { harm: 'two candidates hold the lease', source: 'Gray & Cheriton 1989, §5' },
     ),
 
-    // Not guaranteed, even if leases are kept in time: a replica learns late that it leads, and doesn't learn that its
-    // lease has expired.
+    // Not guaranteed, even if leases are kept in time: a replica learns late that it leads, and
+    // doesn't learn that its lease has expired.
     singleLeader: invariant(
       'at most one replica believes that it leads',
       (view) => leadersAmong(view).length <= 1,

@@ -3,8 +3,8 @@ import type { AbstractState, ProcessId } from '#faultline';
 import { assign, setup } from 'xstate';
 
 /**
- * Any leader election, seen from outside. Candidates become leaders and step down. Each epoch has at most one leader,
- * but leaders of different epochs can exist at the same time.
+ * Any leader election, seen from outside. Candidates become leaders and step down. Each epoch has
+ * at most one leader, but leaders of different epochs can exist at the same time.
  *
  * Source: Ongaro & Ousterhout 2014, fig. 3, Election Safety.
  */

@@ -9,7 +9,8 @@ interface Restarted {
 /**
  * Bugs in the replicated service.
  *
- * The parameters are the smallest that show each bug. An election, a request and a delivery are one step each.
+ * The parameters are the smallest that show each bug. An election, a request and a delivery are one
+ * step each.
  */
 export const mutations = {
   'no-fence': {

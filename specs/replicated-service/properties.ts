@@ -13,7 +13,10 @@ export function leadersAmong(view: Replicas) {
   return view.all('replica').filter((one) => one.matches('leading'));
 }
 
-/** Whether no replica has accepted, in this step, a write of an older leader after one of a newer leader. */
+/**
+ * Whether no replica has accepted, in this step, a write of an older leader after one of a newer
+ * leader.
+ */
 export function areFenced(before: Replicas, after: Replicas): boolean {
   const later = after.all('replica');
   return before.all('replica').every(({ context: { copy } }, index) => {
@@ -32,7 +35,10 @@ interface Network {
   }[];
 }
 
-/** Whether the elected replica may have crashed: there was a crash, and no replica that is up is about to lead in this epoch. */
+/**
+ * Whether the elected replica may have crashed: there was a crash, and no replica that is up is
+ * about to lead in this epoch.
+ */
 export function mayHaveLostLeader(view: Replicas & Network, epoch: number): boolean {
   const isUp = (to: string) => view.all('replica').some(({ id, alive }) => id === to && alive);
   return (
@@ -86,7 +92,10 @@ type View = ViewOf<typeof roles>;
 
 const { invariant, stepInvariant, reachable, refines, leadsTo } = propertiesFor<typeof roles>();
 
-/** What a replicated service guarantees, and situations that can occur. The monitors of Raft check its log. */
+/**
+ * What a replicated service guarantees, and situations that can occur. The monitors of Raft check
+ * its log.
+ */
 export const properties = {
   refinesLeadership: refines(
     'replicas become leaders and step down, with at most one leader per epoch',
@@ -103,7 +112,8 @@ export const properties = {
     },
   ),
 
-  // Not guaranteed: the old leader learns about a new one only from its messages, or from a refusal.
+  // Not guaranteed: the old leader learns about a new one only from its messages, or from a
+  // refusal.
   singleLeader: invariant(
     'at most one replica believes that it leads',
     (view) => leadersAmong(view).length <= 1,

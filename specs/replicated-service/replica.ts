@@ -56,11 +56,12 @@ export interface Stored {
 const [refuseLate, acceptNewer] = fencing;
 
 /**
- * A replica. It stores a copy of the log for the leader, and leads when it is told to. A new leader first waits until a
- * majority has joined. Then it continues with the copy that comes from the newest leader.
+ * A replica. It stores a copy of the log for the leader, and leads when it is told to. A new leader
+ * first waits until a majority has joined. Then it continues with the copy that comes from the
+ * newest leader.
  *
- * Source: Kleppmann 2016, "Making the lock safe with fencing", for each copy; Lamport 2001, §2.2, for how a new leader
- * starts.
+ * Source: Kleppmann 2016, "Making the lock safe with fencing", for each copy; Lamport 2001, §2.2,
+ * for how a new leader starts.
  * Left out: sending only part of a log, telling followers what is committed, and reads.
  */
 export const replica = setup({
@@ -227,7 +228,10 @@ export function replicaRole(ids: readonly ProcessId[]) {
   });
 }
 
-/** Explains why a new leader can get stuck, if these faults lose messages or a majority of the replicas. */
+/**
+ * Explains why a new leader can get stuck, if these faults lose messages or a majority of the
+ * replicas.
+ */
 export function stuckLeaderNote(
   replicas: number,
   { network, faults: { crash, partition } }: { readonly network: Network; readonly faults: Faults },

@@ -19,8 +19,8 @@ import { replicaRole, stuckLeaderNote, type BecomeLeader } from './replica.ts';
 export { replica, type Copy, type Request, type Stored } from './replica.ts';
 
 /**
- * An election as the replicas see it. From time to time, it tells a replica to lead, with a greater epoch each time.
- * The old leader may still be up, and may not know about the new one.
+ * An election as the replicas see it. From time to time, it tells a replica to lead, with a greater
+ * epoch each time. The old leader may still be up, and may not know about the new one.
  *
  * Source: Gray & Cheriton 1989; Hunt et al. 2010; Ongaro & Ousterhout 2014, §5.2.
  * Left out: how a leader is elected. Leases, ZooKeeper and Raft have their own specs.
@@ -70,8 +70,8 @@ export const roles = ({ replicas, candidates }: ValuesOf<typeof parameters>) => 
 };
 
 /**
- * A replicated log with an external leader election. Epochs exclude leaders that don't know yet that they were
- * replaced.
+ * A replicated log with an external leader election. Epochs exclude leaders that don't know yet
+ * that they were replaced.
  */
 export const replicatedService = defineProtocol({
   id: 'replicated-service',

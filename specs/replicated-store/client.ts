@@ -6,7 +6,10 @@ import { refusalOf, type Answer, type Call } from './data.ts';
 /** Client to server: execute this call. */
 export interface Request extends Call {
   readonly type: 'request';
-  /** Counts the calls of this client from 1, over all its sessions. 0 asks for the last number, and is never executed. */
+  /**
+   * Counts the calls of this client from 1, over all its sessions. 0 asks for the last number, and
+   * is never executed.
+   */
   readonly number: number;
   /** The run of the client that gave the call its number. */
   readonly session?: string;
@@ -26,8 +29,9 @@ export interface Called {
 }
 
 /**
- * Observed: a call is executed. It is `completed` instead of `answered` if an earlier run of the client made it, and this
- * run has made one since. So a program doesn't take it for the answer to its own call.
+ * Observed: a call is executed. It is `completed` instead of `answered` if an earlier run of the
+ * client made it, and this run has made one since. So a program doesn't take it for the answer to
+ * its own call.
  */
 export interface Answered {
   readonly type: 'answered' | 'completed';
@@ -37,7 +41,10 @@ export interface Answered {
 /** Observed: the store doesn't take a call. */
 type Refused = { readonly type: 'refused'; readonly reason: string };
 
-/** Observed: a call of an earlier run may or may not have been executed, because other sessions have made calls since. */
+/**
+ * Observed: a call of an earlier run may or may not have been executed, because other sessions have
+ * made calls since.
+ */
 type Abandoned = { readonly type: 'abandoned'; readonly call: Call | null };
 
 /** Observed: a session has started. */
@@ -61,7 +68,10 @@ export interface ClientInput {
   readonly awaitsNonce?: true;
 }
 
-/** The context of a client. In a model without amnesia, it gets no nonce, and has none of the optional keys. */
+/**
+ * The context of a client. In a model without amnesia, it gets no nonce, and has none of the
+ * optional keys.
+ */
 export interface Client extends Stored, ClientInput {
   /** The session of this run. */
   readonly nonce?: string;
@@ -74,11 +84,12 @@ export interface Client extends Stored, ClientInput {
 type WithCall = { readonly call: Call };
 
 /**
- * A client. It sends one call at a time to the server that answered last, and asks the next one if it gets no answer in
- * time: only the leader answers.
+ * A client. It sends one call at a time to the server that answered last, and asks the next one if
+ * it gets no answer in time: only the leader answers.
  *
- * Each run is a session. The store executes one call for each number, and its reply names the session of that call. If
- * that is another session, the client's log is new or out of date, and it repeats its call with the next free number.
+ * Each run is a session. The store executes one call for each number, and its reply names the
+ * session of that call. If that is another session, the client's log is new or out of date, and it
+ * repeats its call with the next free number.
  *
  * Source: Ongaro & Ousterhout 2014, §8; Liskov & Cowling 2012.
  */
@@ -141,7 +152,8 @@ export const storeClient = setup({
       return { call: null, inheritedCount: inheritedCount - 1, isRepeated: false };
     }),
     observeSession: emit((_, { nonce }: NonceEvent) => ({ type: 'drew', nonce })),
-    // A call is observed before it is stored. Otherwise, a crash in between would leave an answer without a call.
+    // A call is observed before it is stored. Otherwise, a crash in between would leave an answer
+    // without a call.
     observeCalled: emit(({ context: { queue = [] }, event }) => {
       const call = queue[0] ?? (event.type === 'call' ? event.call : { key: '' });
       return { type: 'called', call };
@@ -233,8 +245,8 @@ function withCall({ number, nonce }: Client, call: Call | null): Partial<Client>
 }
 
 /**
- * Whether another call has used the number. For a call with a session, a reply without one proves nothing: it may be from
- * a server that knows no sessions.
+ * Whether another call has used the number. For a call with a session, a reply without one proves
+ * nothing: it may be from a server that knows no sessions.
  */
 function isTaken({ number, nonce, session }: Client, reply: Reply): boolean {
   if (session !== undefined && reply.session === undefined) return false;

@@ -26,7 +26,10 @@ interface LastCall extends Pick<Command, 'number' | 'session'> {
   readonly answer: Answer;
 }
 
-/** Keys with their values, and what makes repeated calls harmless. A server has its data in several such layers. */
+/**
+ * Keys with their values, and what makes repeated calls harmless. A server has its data in several
+ * such layers.
+ */
 export interface Data {
   readonly keys: Readonly<Record<string, Answer>>;
   /** The last call of each client, and its answer. */
@@ -38,7 +41,10 @@ export const noData: Data = { keys: {}, last: {} };
 
 const unwritten: Answer = { value: null, version: 0 };
 
-/** The maximum length of a key and its value together, as JSON. An entry of this size fits into a message of 1 MiB. */
+/**
+ * The maximum length of a key and its value together, as JSON. An entry of this size fits into a
+ * message of 1 MiB.
+ */
 export const callLengthMax = 250_000;
 
 /** Why the store doesn't take a call; undefined if it does. */
@@ -63,8 +69,8 @@ function answerTo({ value }: Call, old = unwritten): Answer {
 }
 
 /**
- * The data of a server after some entries of its log: what the last one has changed, on top of all before it. So a
- * command costs the same however many keys there are.
+ * The data of a server after some entries of its log: what the last one has changed, on top of all
+ * before it. So a command costs the same however many keys there are.
  */
 export interface Layers {
   readonly top: Data;
@@ -137,7 +143,10 @@ function changeBy(command: Command, layers: Layers): Data {
   return { keys, last: { [client]: last } };
 }
 
-/** The snapshot of a log together with what its commands change. It lacks what is only in the archive. */
+/**
+ * The snapshot of a log together with what its commands change. It lacks what is only in the
+ * archive.
+ */
 export function recentData(log: FullLog, archive: readonly Data[] = noArchive): Data {
   let layers = layersOf(archive);
   return merged(log.map((entry) => (layers = executedOn(layers, entry)).top));

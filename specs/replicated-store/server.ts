@@ -18,8 +18,8 @@ import { shouldCompact, withReceived } from './options/snapshots.ts';
 import type { RequestPart, SendPart, Snapshot, Store } from './options/snapshots.ts';
 
 /**
- * A message with indexes of the log. Each server counts from the first entry that it has, and says how many it has
- * discarded before.
+ * A message with indexes of the log. Each server counts from the first entry that it has, and says
+ * how many it has discarded before.
  */
 type Indexed = (RequestVote | FullAppendEntries | Snapshot | Appended) & {
   readonly discarded: number;
@@ -35,7 +35,10 @@ export interface Continued {
   readonly index: number;
 }
 
-/** Observed: a follower lacks entries that it has confirmed, so the leader sends it everything again. */
+/**
+ * Observed: a follower lacks entries that it has confirmed, so the leader sends it everything
+ * again.
+ */
 export interface Rewound {
   readonly type: 'rewound';
   readonly follower: ProcessId;
@@ -68,7 +71,10 @@ export const requests = {
   isExecuted: ({ context, event }: Handled<Request>) =>
     event.number <= lastCallIn(committedData(context), event.from).number,
 
-  /** An entry of an older term is committed only together with one of the current term, so it is added again. */
+  /**
+   * An entry of an older term is committed only together with one of the current term, so it is
+   * added again.
+   */
   isInLog: ({ context: { log, currentTerm }, event }: Handled<Request>) => {
     const { command } = entryOf(currentTerm, commandOf(event));
     return log.some((entry) => entry.term === currentTerm && entry.command === command);
@@ -83,7 +89,10 @@ export const requests = {
     }),
   ),
 
-  /** The other followers get the new entry when they confirm the earlier ones, together with all that follow until then. */
+  /**
+   * The other followers get the new entry when they confirm the earlier ones, together with all
+   * that follow until then.
+   */
   sendToIdle: onRequest.createAction(
     enqueueActions(({ context, enqueue }) => {
       for (const to of peersOf(context)) {
@@ -93,7 +102,9 @@ export const requests = {
     }),
   ),
 
-  /** A client with a session needs one in the reply. That of a call of an earlier version is empty. */
+  /**
+   * A client with a session needs one in the reply. That of a call of an earlier version is empty.
+   */
   repeatReply: onRequest.createAction(
     reply(({ context, event }) => ({
       ...(event.session !== undefined && { session: '' }),
@@ -128,7 +139,10 @@ export function replyFrom(data: Layers, client: ProcessId): Reply {
   return { type: 'reply', ...call, ...answer };
 }
 
-/** The index up to which a leader can commit. The members never change, so it is the median of what they have stored. */
+/**
+ * The index up to which a leader can commit. The members never change, so it is the median of what
+ * they have stored.
+ */
 function majorityIndex({ log, matchIndex, currentTerm, commitIndex }: Store): number {
   const stored = [log.length, ...Object.values(matchIndex)].sort((one, other) => other - one);
   const index = stored[Math.floor(stored.length / 2)] ?? 0;
@@ -183,7 +197,10 @@ const recount = {
   ),
 };
 
-/** A follower refuses an entry that it has confirmed: it has lost its log. Its old confirmations can arrive at any time. */
+/**
+ * A follower refuses an entry that it has confirmed: it has lost its log. Its old confirmations can
+ * arrive at any time.
+ */
 const rewind = {
   guard: and([
     'hasRefused',
@@ -207,7 +224,10 @@ const rewind = {
 /** What a leader does with the reply of a follower. */
 export const confirmations = {
   recount,
-  /** An answer to a confirmation that it has had before would keep a second exchange going, for as long as the follower is behind. */
+  /**
+   * An answer to a confirmation that it has had before would keep a second exchange going, for as
+   * long as the follower is behind.
+   */
   repeated: {
     guard: ({ context, event }: Handled<Appended>) => isConfirmedBefore(context, event),
   },
@@ -232,7 +252,10 @@ export const confirmations = {
   refused: { guard: 'hasRefused', actions: ['decrementNextIndex', 'replicateNext'] },
 };
 
-/** Whether a leader has had a confirmation of these entries before, however many each side has discarded since. A former leader needs none. */
+/**
+ * Whether a leader has had a confirmation of these entries before, however many each side has
+ * discarded since. A former leader needs none.
+ */
 export function isConfirmedBefore(
   context: Store,
   reply: Received<Appended> & { readonly discarded?: number },
@@ -261,11 +284,13 @@ const sendPart = on<RequestPart>().createAction(
 const { requestVote, appendEntries } = indexing.config.on ?? {};
 
 /**
- * A Raft server that executes the requests of clients, and replies once they are committed. Reads are log entries, too:
- * so they are linearizable. It sends its snapshot to followers that need entries which it has discarded.
+ * A Raft server that executes the requests of clients, and replies once they are committed. Reads
+ * are log entries, too: so they are linearizable. It sends its snapshot to followers that need
+ * entries which it has discarded.
  *
  * Source: Ongaro & Ousterhout 2014, §7, §8 and figure 13.
- * Differs: a follower asks for the parts of a snapshot, one after another, and only for those that it has missed.
+ * Differs: a follower asks for the parts of a snapshot, one after another, and only for those that
+ * it has missed.
  */
 const batching = alterChart(indexing, {
   context: ({ input }: { readonly input: FullInput }): Store => {
@@ -321,7 +346,10 @@ const batching = alterChart(indexing, {
   },
 });
 
-/** A server that sends to all followers after each request and commit, and answers each confirmation, as the model of Raft does. */
+/**
+ * A server that sends to all followers after each request and commit, and answers each
+ * confirmation, as the model of Raft does.
+ */
 const eager = alterChart(batching, {
   context: raftServer.config.context,
   on: { part: undefined },
@@ -346,7 +374,8 @@ const charts = new Map<string, StoreServer>();
 /**
  * The server of the store. The same arguments always give the same chart.
  *
- * @param kept - How many executed entries it keeps before it replaces them by a snapshot. At least 1.
+ * @param kept - How many executed entries it keeps before it replaces them by a snapshot. At
+ *   least 1.
  */
 export function serverThatKeeps(kept: number, replicates: 'in-batches' | 'eagerly'): StoreServer {
   const chart =
@@ -399,7 +428,10 @@ function counted<Message extends Indexed>(message: Message, discarded: number): 
   }
 }
 
-/** The reply to a leader. It has the index of the last entry that is stored, or of the one that is missing. */
+/**
+ * The reply to a leader. It has the index of the last entry that is stored, or of the one that is
+ * missing.
+ */
 function appendedBy(
   context: Store,
   event: EventFrom<typeof raftServer>,

@@ -63,7 +63,8 @@ export const roles = (given: ValuesOf<typeof parameters>) => {
   const { servers, clients, kept, partSize, replicates } = given;
   const ids = processIds('server', servers);
   const batches = replicates === 'in-batches';
-  // With more than one call, old messages make most states. With crashes, dropping them saves nothing.
+  // With more than one call, old messages make most states. With crashes, dropping them saves
+  // nothing.
   const dropsObsolete =
     batches && clients * given.calls > 1 && given.crashes === 0 && given.amnesias === 0;
   const serversForget = canForget(given, 'server');
@@ -180,7 +181,8 @@ export const replicatedStore = defineProtocol({
       ...(forgets !== 'any' && { roles: [forgets] }),
     },
   }),
-  // The bounds of the exploration. A server that never starts an election ignores requests, so no client sends it any.
+  // The bounds of the exploration. A server that never starts an election ignores requests, so no
+  // client sends it any.
   constraint: (view) => {
     const { terms, candidates, calls, entries, amnesias } = view.parameters;
     const servers = view.all('server');

@@ -5,8 +5,8 @@ import type { Entry, roles, service } from './spec.ts';
 /**
  * Bugs in sagas.
  *
- * The parameters are the smallest that show each bug. `steps` is the length of a shortest counterexample: a stimulus, a
- * delivery, a timeout, a crash and a restart are one step each.
+ * The parameters are the smallest that show each bug. `steps` is the length of a shortest
+ * counterexample: a stimulus, a delivery, a timeout, a crash and a restart are one step each.
  */
 export const mutations = {
   'exec-not-idempotent': {

@@ -29,7 +29,10 @@ export function areStable(before: readonly Logged[], after: readonly Logged[]): 
   );
 }
 
-/** Whether no service has executed a step on top of the effect of another saga that can still be compensated. */
+/**
+ * Whether no service has executed a step on top of the effect of another saga that can still be
+ * compensated.
+ */
 export function areIsolated(
   sagas: readonly Logged[],
   before: readonly Serving[],
@@ -169,8 +172,8 @@ const chart = setup({
 });
 
 /**
- * Not guaranteed: if two sagas change the same data and the first is compensated, the change of the second is lost,
- * too.
+ * Not guaranteed: if two sagas change the same data and the first is compensated, the change of the
+ * second is lost, too.
  *
  * Source: Richardson 2018, §4.3: lost updates.
  */
@@ -185,9 +188,9 @@ type View = ViewOf<typeof roles>;
 const { invariant, stepInvariant, reachable, leadsTo } = propertiesFor<typeof roles>();
 
 /**
- * Pauses end, an orchestrator eventually gives up on a step, and repeated compensations are eventually
- * received and confirmed, even if the network loses messages. Other steps don't have to arrive, because an orchestrator
- * can give up on them.
+ * Pauses end, an orchestrator eventually gives up on a step, and repeated compensations are
+ * eventually received and confirmed, even if the network loses messages. Other steps don't have to
+ * arrive, because an orchestrator can give up on them.
  */
 const fair = [
   ...(['comp', 'compOk'] as const).map((message) => strong({ kind: 'deliver', message })),
@@ -196,7 +199,10 @@ const fair = [
   weak('resume'),
 ];
 
-/** With a pivot, the steps from the pivot on have to arrive, too, because the orchestrator never gives up on them. */
+/**
+ * With a pivot, the steps from the pivot on have to arrive, too, because the orchestrator never
+ * gives up on them.
+ */
 const fairToSteps = [
   ...fair,
   ...(['exec', 'ok', 'fail', 'confirm'] as const).map((message) =>
@@ -211,10 +217,13 @@ const beginsAndEnds = {
     view.all('orchestrator').every(({ context }) => !isUnderWay(context.mode)),
 };
 
-/** What a saga guarantees, what it doesn't, and situations that can occur. GS is Garcia-Molina & Salem 1987. */
+/**
+ * What a saga guarantees, what it doesn't, and situations that can occur. GS is Garcia-Molina &
+ * Salem 1987.
+ */
 export const properties = {
-  // Differs: GS describes the whole history, T1 … Tn or T1 … Tj Cj … C1. These properties are about its end, and the
-  // monitors about its order.
+  // Differs: GS describes the whole history, T1 … Tn or T1 … Tj Cj … C1. These properties are about
+  // its end, and the monitors about its order.
   sagaAtomicity: invariant(
     'a saga that is done has all its effects, and an aborted saga has none',
     (view) => areAtomic(view.all('orchestrator'), view.all('service')),
@@ -275,7 +284,8 @@ export const properties = {
     },
   ),
 
-  // Not guaranteed: with two or more steps, others can see the first one before the last one is executed.
+  // Not guaranteed: with two or more steps, others can see the first one before the last one is
+  // executed.
   isolation: invariant(
     'the effects of a saga become visible all at once or not at all',
     (view) =>
@@ -286,7 +296,8 @@ export const properties = {
     { harm: 'a half-done saga is visible', source: 'against isolation, which GS gives up' },
   ),
 
-  // Not guaranteed: one of two sagas can build on effects of the other that may still be compensated.
+  // Not guaranteed: one of two sagas can build on effects of the other that may still be
+  // compensated.
   noDirtyRead: stepInvariant(
     'no step builds on the effect of an unfinished saga',
     (before, after) =>

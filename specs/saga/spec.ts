@@ -49,8 +49,9 @@ export type Effect =
 export type Mode = 'idle' | 'forward' | 'compensating' | 'done' | 'aborted';
 
 /**
- * What a service knows about one saga. `failed`: its step could not be executed. `tombstone`: the compensation arrived
- * before the step. `confirmed`: the step was executed and will never be compensated.
+ * What a service knows about one saga. `failed`: its step could not be executed. `tombstone`: the
+ * compensation arrived before the step. `confirmed`: the step was executed and will never be
+ * compensated.
  */
 export type Entry = 'executed' | 'confirmed' | 'compensated' | 'failed' | 'tombstone';
 
@@ -62,8 +63,8 @@ export interface Log {
 }
 
 /**
- * The orchestrator of one saga. It asks one service after another to execute its step. If a step fails, it
- * compensates every step that may have taken effect, starting with the last one.
+ * The orchestrator of one saga. It asks one service after another to execute its step. If a step
+ * fails, it compensates every step that may have taken effect, starting with the last one.
  *
  * Source: Garcia-Molina & Salem 1987: a saga, its compensating transactions, backward recovery.
  * Left out: parallel steps.
@@ -165,7 +166,8 @@ export const serving = <const First extends readonly object[]>(...first: First) 
             'answerCompOk',
           ],
         },
-        // The request for the step may still be in flight. The tombstone makes the service refuse it.
+        // The request for the step may still be in flight. The tombstone makes the service refuse
+        // it.
         {
           guard: withEvent('isNew'),
           actions: [{ type: 'record', params: 'tombstone' }, 'answerCompOk'],
@@ -210,12 +212,12 @@ export const serving = <const First extends readonly object[]>(...first: First) 
 export type Ledger = Readonly<Record<ProcessId, Entry>>;
 
 /**
- * A service that executes one step of each saga, and compensates it on request. Both take effect at most once, even if
- * requests are duplicated or arrive in another order.
+ * A service that executes one step of each saga, and compensates it on request. Both take effect at
+ * most once, even if requests are duplicated or arrive in another order.
  *
  * Source: Garcia-Molina & Salem 1987: a transaction of a saga and its compensating transaction.
- * Differs: in the paper the database system runs the transactions itself. Here they are requested by messages that can be
- * lost, duplicated and delayed, so a service has to remember each saga.
+ * Differs: in the paper the database system runs the transactions itself. Here they are requested
+ * by messages that can be lost, duplicated and delayed, so a service has to remember each saga.
  */
 export const service = setup({
   types: {
@@ -315,7 +317,8 @@ export const saga = defineProtocol({
     interrupted: 'the orchestrator can crash between logging and sending',
   },
   roles,
-  // A repeated message that is still in flight is not added again, so there are finitely many states.
+  // A repeated message that is still in flight is not added again, so there are finitely many
+  // states.
   network: { order: 'set', loss: { max: 'unbounded' }, duplication: { max: 'unbounded' } },
   // A service executes a step and records it in one local transaction, which no crash can divide.
   faults: ({ crashes, interrupts }) => ({
@@ -331,8 +334,8 @@ export const saga = defineProtocol({
       : undefined,
   properties,
   monitors: (size: { readonly services: number }) => ({ ...monitors(size), noLostUpdate }),
-  // Sagas are not isolated: others see their effects before they end, even if they are compensated later. Locks prevent
-  // this.
+  // Sagas are not isolated: others see their effects before they end, even if they are compensated
+  // later. Locks prevent this.
   expectations: ({ services, sagas, crashes, locks, pivot }) => ({
     ...(services > 1 && { isolation: 'violated' }),
     ...(sagas > 1 && !locks && { noDirtyRead: 'violated' }),

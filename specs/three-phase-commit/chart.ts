@@ -3,8 +3,8 @@ import type { ProcessId, Received, Sent } from 'faultline';
 import { assign, setup } from 'xstate';
 
 /**
- * The coordinator. It requests votes. If all are yes, it tells all participants so, and commits when they have
- * acknowledged this.
+ * The coordinator. It requests votes. If all are yes, it tells all participants so, and commits
+ * when they have acknowledged this.
  *
  * Source: Skeen 1981; Bernstein, Hadzilacos & Goodman 1987, §7.5: the coordinator's algorithm.
  * Differs: it has no vote of its own, while the one in the book votes, too. A crash is permanent.
@@ -59,8 +59,8 @@ export const coordinator = setup({
       always: { description: 'all voted yes', guard: 'allAnswered', target: 'preCommitted' },
       after: { voteTimeout: 'aborted' },
     },
-    // All votes are yes, but no process commits before all participants that are up know this. The timer waits for the
-    // first participant whose reply is missing.
+    // All votes are yes, but no process commits before all participants that are up know this. The
+    // timer waits for the first participant whose reply is missing.
     preCommitted: {
       entry: [{ type: 'log', params: 'preCommitted' }, 'expectAll', 'sendPreCommit'],
       initial: 'counting',
@@ -91,7 +91,8 @@ export const coordinator = setup({
 /** The phases, in the order in which a backup coordinator lists those that it has seen. */
 const phases = ['initial', 'waiting', 'preCommitted', 'committed', 'aborted'] as const;
 
-// The data, guards and actions of a participant. Its states follow, and `participant` puts them together.
+// The data, guards and actions of a participant. Its states follow, and `participant` puts them
+// together.
 const { createMachine, createStateConfig } = setup({
   types: {
     input: {} as {
@@ -111,8 +112,8 @@ const { createMachine, createStateConfig } = setup({
       /** When it coordinates: the participants without a reply. */
       readonly missing: readonly ProcessId[];
       /**
-       * When it coordinates: the phases of itself and of those that have replied, in the order of `phases`. It is a
-       * set.
+       * When it coordinates: the phases of itself and of those that have replied, in the order of
+       * `phases`. It is a set.
        */
       readonly seen: readonly Phase[];
       /** The log. */
@@ -170,7 +171,9 @@ const { createMachine, createStateConfig } = setup({
   delays: { canCommitTimeout: 1000, leaderTimeout: 1000, answerTimeout: 1000 },
 });
 
-/** Before its vote, a participant can abort on its own. It does so when a backup coordinator asks. */
+/**
+ * Before its vote, a participant can abort on its own. It does so when a backup coordinator asks.
+ */
 const initial = createStateConfig({
   initial: 'idle',
   on: {
@@ -193,8 +196,8 @@ const initial = createStateConfig({
 });
 
 /**
- * It follows the coordinator. It replies to a backup coordinator only after it has given up on all earlier ones,
- * because a message of theirs could still change its phase.
+ * It follows the coordinator. It replies to a backup coordinator only after it has given up on all
+ * earlier ones, because a message of theirs could still change its phase.
  */
 const following = createStateConfig({
   tags: 'follower',
@@ -291,8 +294,8 @@ const leading = createStateConfig({
 });
 
 /**
- * The end. The decision is logged before it is sent. If another process waits for this participant to coordinate, it
- * sends the decision when its turn comes.
+ * The end. The decision is logged before it is sent. If another process waits for this participant
+ * to coordinate, it sends the decision when its turn comes.
  */
 const decided = (phase: 'committed' | 'aborted', tell: 'sendCommit' | 'sendAbort') =>
   createStateConfig({
@@ -312,13 +315,15 @@ const decided = (phase: 'committed' | 'aborted', tell: 'sendCommit' | 'sendAbort
   });
 
 /**
- * A participant. It votes, and then follows the current coordinator. When all processes before it are down, it becomes
- * the coordinator: it collects the phases of the others, and ends the transaction with them.
+ * A participant. It votes, and then follows the current coordinator. When all processes before it
+ * are down, it becomes the coordinator: it collects the phases of the others, and ends the
+ * transaction with them.
  *
- * Source: Skeen 1981; Bernstein, Hadzilacos & Goodman 1987, §7.5: the participant's algorithm, and the termination
- * protocol with its rules TR1 to TR4.
- * Differs: the backup coordinator is the first participant that is up, while the sources leave the election open. A
- * crash is permanent. The backup collects the phases as in the book, while Skeen's decides from its own phase alone.
+ * Source: Skeen 1981; Bernstein, Hadzilacos & Goodman 1987, §7.5: the participant's algorithm, and
+ * the termination protocol with its rules TR1 to TR4.
+ * Differs: the backup coordinator is the first participant that is up, while the sources leave the
+ * election open. A crash is permanent. The backup collects the phases as in the book, while Skeen's
+ * decides from its own phase alone.
  */
 export const participant = createMachine({
   id: 'participant',
@@ -351,8 +356,8 @@ export type CanCommit = { readonly type: 'canCommit' };
 type Yes = { readonly type: 'yes' };
 type No = { readonly type: 'no' };
 /**
- * From the current coordinator: all have voted yes. The reply is an ack. It is not a decision: if every process that
- * knows of it crashes, a backup coordinator aborts.
+ * From the current coordinator: all have voted yes. The reply is an ack. It is not a decision: if
+ * every process that knows of it crashes, a backup coordinator aborts.
  */
 type PreCommit = { readonly type: 'preCommit' };
 type Ack = { readonly type: 'ack' };

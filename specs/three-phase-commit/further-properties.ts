@@ -10,7 +10,8 @@ import { allDecided } from '../atomic-commit/transaction.ts';
 import { violatedWithQuorums } from './extensions/quorum.ts';
 import type { Phase, roles } from './spec.ts';
 
-// The properties that `model.ts` leaves out. BT is Babaoglu & Toueg 1993, and BHG is Bernstein, Hadzilacos & Goodman 1987.
+// The properties that `model.ts` leaves out. BT is Babaoglu & Toueg 1993, and BHG is Bernstein,
+// Hadzilacos & Goodman 1987.
 
 type View = ViewOf<typeof roles>;
 
@@ -29,8 +30,8 @@ export const reasons = {
     },
   ),
 
-  // The two conditions for a nonblocking commit protocol: each process that is up can tell from its own phase what the
-  // others may have done.
+  // The two conditions for a nonblocking commit protocol: each process that is up can tell from its
+  // own phase what the others may have done.
   committedBesideWaiting: invariant(
     'no process has committed while one that is up may still abort',
     (view) => !(isAnyIn(view, 'committed') && isUpIn(view, 'waiting')),
@@ -49,7 +50,8 @@ export const reasons = {
     },
   ),
 
-  // These two conditions read the phases from the logs, so they rely on this one. The variants have further states.
+  // These two conditions read the phases from the logs, so they rely on this one. The variants have
+  // further states.
   logsPhase: invariant(
     'an undecided process has logged the phase that it is in',
     (view) => {

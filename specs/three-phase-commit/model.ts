@@ -9,7 +9,10 @@ export const parameters = {
   partitions: integer({ min: 0, max: 1, says: 'whether the network can be partitioned' }),
 };
 
-/** The processes. `awaits` names the processes that a timer waits for: it fires if none of them can answer any more. */
+/**
+ * The processes. `awaits` names the processes that a timer waits for: it fires if none of them can
+ * answer any more.
+ */
 export const roles = ({ participants }: ValuesOf<typeof parameters>) => {
   const ids = processIds('participant', participants);
   return {
@@ -40,7 +43,10 @@ export const roles = ({ participants }: ValuesOf<typeof parameters>) => {
   };
 };
 
-/** Three-phase commit with its termination protocol, as in Bernstein, Hadzilacos & Goodman 1987, §7.5. */
+/**
+ * Three-phase commit with its termination protocol, as in Bernstein, Hadzilacos & Goodman 1987,
+ * §7.5.
+ */
 export const model = defineProtocol({
   id: 'three-phase-commit-model',
   title: 'Three-phase commit',
@@ -52,7 +58,8 @@ export const model = defineProtocol({
     crash: { max: crashes, restart: false, cutsBroadcast: true },
     partition: { max: partitions, heal: false },
   }),
-  // With accurate timeouts, a suspected process is down or cut off, and none of its messages is in flight.
+  // With accurate timeouts, a suspected process is down or cut off, and none of its messages is in
+  // flight.
   time: { timeouts: 'accurate' },
   properties: { ...safety, ...liveness },
   limits: {

@@ -12,9 +12,10 @@ const withoutTermination = {
 /**
  * Bugs in three-phase commit, and violated assumptions.
  *
- * The parameters are the smallest that show each bug, unless a comment says otherwise. `steps` is the length of a
- * shortest counterexample: a stimulus, a delivery, a timeout, a crash and a partition are one step each. If a
- * process crashes in the middle of a step, the crash and the step count as one.
+ * The parameters are the smallest that show each bug, unless a comment says otherwise. `steps` is
+ * the length of a shortest counterexample: a stimulus, a delivery, a timeout, a crash and a
+ * partition are one step each. If a process crashes in the middle of a step, the crash and the step
+ * count as one.
  */
 export const mutations = {
   'naive-timeouts': {

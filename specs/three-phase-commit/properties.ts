@@ -2,8 +2,8 @@ import { propertiesFor, weak, type ViewOf } from 'faultline';
 import type { Phase } from './chart.ts';
 import type { roles } from './model.ts';
 
-// BT is Babaoglu & Toueg 1993, and BHG is Bernstein, Hadzilacos & Goodman 1987, chapter 7. Votes and phases are taken from
-// the logs, so they survive a crash.
+// BT is Babaoglu & Toueg 1993, and BHG is Bernstein, Hadzilacos & Goodman 1987, chapter 7. Votes
+// and phases are taken from the logs, so they survive a crash.
 
 type View = ViewOf<typeof roles>;
 

@@ -12,7 +12,8 @@ import { mutations } from './mutations.ts';
 import { liveness, safety } from './properties.ts';
 import { survivors } from './survivors.ts';
 
-// To learn the protocol, read `model.ts` and `chart.ts`. This file joins that model with its extensions, the lab and the pages.
+// To learn the protocol, read `model.ts` and `chart.ts`. This file joins that model with its
+// extensions, the lab and the pages.
 
 export type { Phase, StateReport } from './extensions/base.ts';
 export { coordinator, participant };
@@ -28,7 +29,10 @@ const parameters = {
   ...quorum.parameters,
 };
 
-/** The processes. A timer also fires for a paused process, and for one that has moved on after a wrong timeout. */
+/**
+ * The processes. A timer also fires for a paused process, and for one that has moved on after a
+ * wrong timeout.
+ */
 export const roles = (given: ValuesOf<typeof parameters>) => {
   const { participants, variant, freezes, partitions } = given;
   const plain = core.roles(given);
@@ -40,8 +44,9 @@ export const roles = (given: ValuesOf<typeof parameters>) => {
     },
     quorum: quorum.chartsFor(given, participants + 1),
   }[variant];
-  // After a wrong timeout, a process may decide or take over while another still waits for it. With quorums and a
-  // partition, some wait forever anyway, so the size `paused` does without these timeouts and keeps its count.
+  // After a wrong timeout, a process may decide or take over while another still waits for it. With
+  // quorums and a partition, some wait forever anyway, so the size `paused` does without these
+  // timeouts and keeps its count.
   const givesUp = variant !== 'quorum' || freezes === 0 || partitions === 0;
   const movedOn = ['decided', 'backup'];
   return {
@@ -63,7 +68,10 @@ export const roles = (given: ValuesOf<typeof parameters>) => {
   };
 };
 
-/** Three-phase commit with its termination protocol. It assumes that a slow process is never taken for a crashed one. */
+/**
+ * Three-phase commit with its termination protocol. It assumes that a slow process is never taken
+ * for a crashed one.
+ */
 export const threePhaseCommit = defineProtocol({
   id: 'three-phase-commit',
   title: 'Three-phase commit',
@@ -87,7 +95,8 @@ export const threePhaseCommit = defineProtocol({
     ...quorum.sizeDescriptions,
   },
   roles,
-  // A process that learns about a restart has already received all earlier messages of that process.
+  // A process that learns about a restart has already received all earlier messages of that
+  // process.
   network: (given) =>
     given.variant === 'recovering' ? { order: 'fifo' } : core.model.networkFor(given),
   faults: (given) => {

@@ -57,8 +57,8 @@ export const resourceManager = setup({
 });
 
 /**
- * The transaction manager. It records which resource managers are prepared. It can commit when all are, and abort at
- * any time.
+ * The transaction manager. It records which resource managers are prepared. It can commit when all
+ * are, and abort at any time.
  *
  * Source: Lamport, TwoPhase.tla, actions TMRcvPrepared, TMCommit and TMAbort.
  */
@@ -118,11 +118,11 @@ export const roles = ({ resourceManagers }: { readonly resourceManagers: number 
 });
 
 /**
- * Two-phase commit as Lamport specifies it for TLC: no failures, and a network that is the set of all messages ever
- * sent.
+ * Two-phase commit as Lamport specifies it for TLC: no failures, and a network that is the set of
+ * all messages ever sent.
  *
- * Left out: vote requests, logs, timeouts and crashes, which `two-phase-commit` has. This spec exists because its state
- * counts are published.
+ * Left out: vote requests, logs, timeouts and crashes, which `two-phase-commit` has. This spec
+ * exists because its state counts are published.
  */
 export const twoPhaseCommitAbstract = defineProtocol({
   id: 'two-phase-commit-abstract',

@@ -6,8 +6,8 @@ import { assign, setup } from 'xstate';
  * The coordinator. It requests votes, commits if all are yes, and aborts otherwise.
  *
  * Source: Bernstein, Hadzilacos & Goodman 1987, §7.4: the coordinator's algorithm.
- * Differs: it has no vote of its own, aborts at the first no, and sends an abort to all participants. The acknowledgments
- * are those of Mohan, Lindsay & Obermarck 1986.
+ * Differs: it has no vote of its own, aborts at the first no, and sends an abort to all
+ * participants. The acknowledgments are those of Mohan, Lindsay & Obermarck 1986.
  */
 export const coordinator = setup({
   types: {
@@ -18,7 +18,10 @@ export const coordinator = setup({
     },
     context: {} as {
       readonly participants: readonly ProcessId[];
-      /** The participants that have voted yes, in the order of `participants`. It is a set, and empty after the decision. */
+      /**
+       * The participants that have voted yes, in the order of `participants`. It is a set, and
+       * empty after the decision.
+       */
       readonly yes: readonly ProcessId[];
       /** The participants that have acknowledged the decision, in the order of `participants`. */
       readonly acknowledged: readonly ProcessId[];
@@ -65,7 +68,8 @@ export const coordinator = setup({
   }),
   initial: 'starting',
   states: {
-    // A coordinator that restarts with a decision announces it again, since a participant may not have received it.
+    // A coordinator that restarts with a decision announces it again, since a participant may not
+    // have received it.
     starting: {
       always: [
         { guard: 'hasLoggedCommit', target: 'committed' },
@@ -109,8 +113,8 @@ export const coordinator = setup({
 /**
  * A participant. It votes. After a yes, it waits for the decision, and asks for it after a timeout.
  *
- * Source: Bernstein, Hadzilacos & Goodman 1987, §7.4: the participant's algorithm and the cooperative termination
- * protocol.
+ * Source: Bernstein, Hadzilacos & Goodman 1987, §7.4: the participant's algorithm and the
+ * cooperative termination protocol.
  */
 export const participant = setup({
   types: {
@@ -172,7 +176,8 @@ export const participant = setup({
         { target: 'working' },
       ],
     },
-    // Before its vote, a participant can abort on its own. It does so when a peer asks for the decision.
+    // Before its vote, a participant can abort on its own. It does so when a peer asks for the
+    // decision.
     working: {
       initial: 'waiting',
       on: {
@@ -194,19 +199,22 @@ export const participant = setup({
         },
       },
     },
-    // The uncertainty period: after a yes vote, it can neither commit nor abort on its own. It can't help a peer
-    // either, so it ignores a decisionRequest.
+    // The uncertainty period: after a yes vote, it can neither commit nor abort on its own. It
+    // can't help a peer either, so it ignores a decisionRequest.
     prepared: {
       tags: 'uncertain',
-      // It logs the decision first, because an acknowledgment lets the coordinator forget the transaction.
+      // It logs the decision first, because an acknowledgment lets the coordinator forget the
+      // transaction.
       on: {
         commit: { target: 'committed', actions: ['logCommit', 'acknowledge'] },
         abort: { target: 'aborted', actions: ['logAbort', 'acknowledge'] },
       },
-      // Reentering the state restarts the timer, so the participant repeats its request until it gets a reply.
+      // Reentering the state restarts the timer, so the participant repeats its request until it
+      // gets a reply.
       after: { decisionTimeout: { target: 'prepared', reenter: true, actions: 'requestDecision' } },
     },
-    // It has committed. If the decision arrives again, the coordinator has not received the acknowledgment.
+    // It has committed. If the decision arrives again, the coordinator has not received the
+    // acknowledgment.
     committed: {
       tags: 'decided',
       entry: 'logCommit',

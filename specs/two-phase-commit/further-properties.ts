@@ -11,13 +11,17 @@ import { keepsDecision } from './extensions/presumption.ts';
 import { fair } from './properties.ts';
 import type { roles } from './spec.ts';
 
-// The properties that `model.ts` leaves out. BT is Babaoglu & Toueg 1993, and BHG is Bernstein, Hadzilacos & Goodman 1987.
+// The properties that `model.ts` leaves out. BT is Babaoglu & Toueg 1993, and BHG is Bernstein,
+// Hadzilacos & Goodman 1987.
 
 const { invariant, reachable, refines, deadlockFree, leadsTo } = propertiesFor<typeof roles>();
 
 type View = ViewOf<typeof roles>;
 
-/** What the logs contain about the transaction. The log of the coordinator is included if it is kept forever. */
+/**
+ * What the logs contain about the transaction. The log of the coordinator is included if it is kept
+ * forever.
+ */
 function transactionIn(view: View): Transaction {
   const { decision } = view.process('coordinator').context;
   const participants = view.all('participant').map(({ context }) => context);
@@ -27,9 +31,9 @@ function transactionIn(view: View): Transaction {
 
 /** Which decision the processes make. */
 export const outcomes = {
-  // Differs: the sources allow an abort only after a failure. Here, a timeout can fire at any time without leaving a
-  // trace in the state, so the coordinator can always abort. A coordinator that has forgotten its decision may have
-  // aborted.
+  // Differs: the sources allow an abort only after a failure. Here, a timeout can fire at any time
+  // without leaving a trace in the state, so the coordinator can always abort. A coordinator that
+  // has forgotten its decision may have aborted.
   abortValidity: invariant(
     'a process aborts only if a participant has not voted yes or the coordinator aborts',
     (view) =>
@@ -44,8 +48,8 @@ export const outcomes = {
     },
   ),
 
-  // The liveness part of the same condition. Unless `patient` is set, a slow vote can be mistaken for a failure, which
-  // leads to an abort.
+  // The liveness part of the same condition. Unless `patient` is set, a slow vote can be mistaken
+  // for a failure, which leads to an abort.
   commits: leadsTo(
     'if all participants vote yes, all eventually commit, unless there is a real or suspected failure',
     {
@@ -62,7 +66,8 @@ export const outcomes = {
     },
   ),
 
-  // Covers agreement and stability again, as a refinement: a decision never contradicts an earlier one.
+  // Covers agreement and stability again, as a refinement: a decision never contradicts an earlier
+  // one.
   refinesAtomicCommit: refines(
     'decisions are made only as atomic commit allows',
     atomicCommit,
@@ -77,7 +82,8 @@ export const outcomes = {
 
 /** What the acknowledgments of the decision guarantee. */
 export const acknowledgments = {
-  // Only then can it delete its log entry. A presumption lets it forget one of the two outcomes sooner.
+  // Only then can it delete its log entry. A presumption lets it forget one of the two outcomes
+  // sooner.
   forgetsLast: invariant(
     'without a crash, the coordinator is done only when every participant has logged the decision',
     (view) =>

@@ -3,8 +3,8 @@ import { assign } from 'xstate';
 import type { roles } from './spec.ts';
 
 /**
- * What the sources allow real processes to send, for `faultline validate`. A process may repeat what its log says at any
- * time, to those that it chooses.
+ * What the sources allow real processes to send, for `faultline validate`. A process may repeat
+ * what its log says at any time, to those that it chooses.
  *
  * Source: Bernstein, Hadzilacos & Goodman 1987, §7.4; Mohan, Lindsay & Obermarck 1986.
  */
@@ -18,7 +18,8 @@ export const logs: LogRules<typeof roles> = {
           type === 'prepare' ? matches('waiting') || outcome === 'abort' : type === outcome;
         return isAllowed && { type };
       },
-      // About a transaction that it has forgotten, it answers with the presumed outcome. That is abort by default.
+      // About a transaction that it has forgotten, it answers with the presumed outcome. That is
+      // abort by default.
       replies: ({ type, to }, { request, after }) => {
         const isForgotten =
           after.forgotten || after.acknowledged.length === after.participants.length;
@@ -27,7 +28,8 @@ export const logs: LogRules<typeof roles> = {
         const isPresumed = type === (after.presumption ?? 'abort');
         return isForgotten && isAsked && to === request.from && isPresumed && { type };
       },
-      // In the book, it waits for all votes even after a no. It has a vote, too, and its no is like a timeout before the last yes.
+      // In the book, it waits for all votes even after a no. It has a vote, too, and its no is like
+      // a timeout before the last yes.
       ignores: ({ type }, { context: { yes, participants }, matches }) =>
         matches('waiting') &&
         (type === 'no' || (type === 'yes' && yes.length === participants.length - 1)),

@@ -10,7 +10,10 @@ export const parameters = {
   unreliable: boolean({ says: 'whether the network can lose one message and duplicate one' }),
 };
 
-/** One coordinator, and the participants. `durable` names the log, and `stimuli` are events from outside. */
+/**
+ * One coordinator, and the participants. `durable` names the log, and `stimuli` are events from
+ * outside.
+ */
 export const roles = ({ participants, cooperative }: ValuesOf<typeof parameters>) => {
   const ids = processIds('participant', participants);
   return {
@@ -32,20 +35,24 @@ export const roles = ({ participants, cooperative }: ValuesOf<typeof parameters>
   };
 };
 
-/** Two-phase commit as in Bernstein, Hadzilacos & Goodman 1987, §7.4. Timers can fire at any moment. */
+/**
+ * Two-phase commit as in Bernstein, Hadzilacos & Goodman 1987, §7.4. Timers can fire at any moment.
+ */
 export const model = defineProtocol({
   id: 'two-phase-commit-model',
   title: 'Two-phase commit',
   parameters,
   roles,
-  // A repeated message that is still in flight is not added again, so there are finitely many states.
+  // A repeated message that is still in flight is not added again, so there are finitely many
+  // states.
   network: ({ unreliable }) => ({
     order: 'set',
     ...(unreliable && { loss: { max: 1 }, duplication: { max: 1 } }),
   }),
   faults: ({ crashes }) => ({ crash: { max: crashes, restart: true } }),
   properties: { ...safetyOf(loggedDecisions), ...liveness },
-  // Blocking until a restart is the known price of the protocol. A coordinator that can't restart, or that hangs, fails the check.
+  // Blocking until a restart is the known price of the protocol. A coordinator that can't restart,
+  // or that hangs, fails the check.
   expectations: ({ crashes }, { faults }) =>
     crashes > 0 && faults.crash?.restart === true && !faults.pause?.max
       ? { neverBlocks: 'violated' }

@@ -6,8 +6,8 @@ import type { roles } from './spec.ts';
 /**
  * Bugs in two-phase commit.
  *
- * The parameters are the smallest that show each bug. `steps` is the length of a shortest counterexample: a stimulus, a
- * delivery, a timeout, a crash and a restart are one step each.
+ * The parameters are the smallest that show each bug. `steps` is the length of a shortest
+ * counterexample: a stimulus, a delivery, a timeout, a crash and a restart are one step each.
  */
 export const mutations = {
   'unilateral-abort-after-yes': {

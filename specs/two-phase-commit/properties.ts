@@ -2,8 +2,8 @@ import { propertiesFor, strong, weak, type ViewOf } from 'faultline';
 import type { Decision } from './chart.ts';
 import type { roles } from './model.ts';
 
-// The literature numbers the conditions of atomic commit in two ways, so each property cites both: BT is Babaoglu & Toueg
-// 1993, and BHG is Bernstein, Hadzilacos & Goodman 1987, chapter 7.
+// The literature numbers the conditions of atomic commit in two ways, so each property cites both:
+// BT is Babaoglu & Toueg 1993, and BHG is Bernstein, Hadzilacos & Goodman 1987, chapter 7.
 
 type View = ViewOf<typeof roles>;
 
@@ -45,9 +45,9 @@ export const safetyOf = (decisionsIn: (view: View) => readonly Decision[]) => ({
 });
 
 /**
- * Messages that are sent repeatedly eventually arrive, even if the network loses some. This has to hold for each kind
- * of message separately: participants can ask each other forever, so it is not enough that some message is delivered
- * again and again.
+ * Messages that are sent repeatedly eventually arrive, even if the network loses some. This has to
+ * hold for each kind of message separately: participants can ask each other forever, so it is not
+ * enough that some message is delivered again and again.
  */
 export const deliveries = (
   ['prepare', 'yes', 'no', 'commit', 'abort', 'decisionRequest'] as const
@@ -65,8 +65,9 @@ const allUpDecided = (view: View) =>
 
 /** What must happen in the end. Two-phase commit can't guarantee the last of these. */
 export const liveness = {
-  // The safety part of termination. It doesn't limit how long a decision takes: a waiting participant asks again and
-  // again, so there is always an enabled action. For the liveness part, see `decides`.
+  // The safety part of termination. It doesn't limit how long a decision takes: a waiting
+  // participant asks again and again, so there is always an enabled action. For the liveness part,
+  // see `decides`.
   termination: deadlockFree('the protocol stops only when every process that is up has decided', {
     harm: 'a process never decides',
     ends: allUpDecided,

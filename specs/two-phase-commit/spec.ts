@@ -14,7 +14,8 @@ import { mutations } from './mutations.ts';
 import { liveness } from './properties.ts';
 import { survivors } from './survivors.ts';
 
-// To learn the protocol, read `model.ts` and `chart.ts`. This file joins that model with its extensions, the lab and the pages.
+// To learn the protocol, read `model.ts` and `chart.ts`. This file joins that model with its
+// extensions, the lab and the pages.
 
 export type { Abort, Ack, Commit, DecisionRequest, Log, No, Prepare, Yes } from './chart.ts';
 export { coordinator, participant };

@@ -111,6 +111,9 @@ export interface Durable {
   readonly clock: VectorClock;
   /** Ghost variable: all events so far. No guard reads it. */
   readonly log: readonly LoggedEvent[];
-  /** How many more times the process will act or send. Vector clocks need no limit, but a check does. */
+  /**
+   * How many more times the process will act or send. Vector clocks need no limit, but a check
+   * does.
+   */
   readonly rounds: number;
 }

@@ -19,7 +19,10 @@ const isVector = (clock: unknown) =>
 
 const checkClock = fieldChecker({ clock: shape.where('a record or a list of numbers', isVector) });
 
-/** A monitor that compares each new event with all earlier ones. Cost: quadratic in the number of events. */
+/**
+ * A monitor that compares each new event with all earlier ones. Cost: quadratic in the number of
+ * events.
+ */
 const comparing = (fits: (earlier: Event, later: Event, isCause: boolean) => boolean) =>
   observer<Links<Event> & { readonly events: readonly Event[] }>(
     { latest: {}, sent: {}, events: [] },
@@ -46,8 +49,9 @@ const comparing = (fits: (earlier: Event, later: Event, isCause: boolean) => boo
   );
 
 /**
- * The clock conditions, for any implementation of a vector clock. Its processes observe what they observe for
- * `clockMonitors` of Lamport clocks, but `clock` is a record or a list of numbers. A missing entry counts as 0.
+ * The clock conditions, for any implementation of a vector clock. Its processes observe what they
+ * observe for `clockMonitors` of Lamport clocks, but `clock` is a record or a list of numbers. A
+ * missing entry counts as 0.
  */
 export const vectorClockMonitors = {
   clockCondition: monitor(

@@ -5,8 +5,8 @@ import type { roles } from './spec.ts';
 /**
  * Bugs in vector clocks.
  *
- * The parameters are the smallest that show each bug. `steps` is the length of a shortest counterexample: a stimulus, a
- * delivery, a crash and a restart are one step each.
+ * The parameters are the smallest that show each bug. `steps` is the length of a shortest
+ * counterexample: a stimulus, a delivery, a crash and a restart are one step each.
  */
 export const mutations = {
   'merge-without-increment': {
@@ -51,7 +51,8 @@ export const mutations = {
               Object.fromEntries(
                 Object.entries(clock).map(([id, known]) => [
                   id,
-                  // Compensates for the increment that follows, and increments the component of the sender instead.
+                  // Compensates for the increment that follows, and increments the component of the
+                  // sender instead.
                   Math.max(known, message.clock[id] ?? 0) +
                     (id === self ? -1 : id === from ? 1 : 0),
                 ]),

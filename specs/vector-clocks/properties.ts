@@ -4,7 +4,10 @@ import type { roles } from './model.ts';
 
 const { invariant, stepInvariant, reachable } = propertiesFor<typeof roles>();
 
-/** What vector clocks guarantee, and situations that can occur. The properties compare all pairs of events, in both orders. */
+/**
+ * What vector clocks guarantee, and situations that can occur. The properties compare all pairs of
+ * events, in both orders.
+ */
 export const properties = {
   clockCondition: invariant(
     'if one event happened before another, its clock is smaller',
@@ -51,7 +54,8 @@ export const properties = {
     { harm: 'a clock goes back', source: 'Mattern 1989' },
   ),
 
-  // The other properties compare the events in the logs, so they say nothing about one that is missing there.
+  // The other properties compare the events in the logs, so they say nothing about one that is
+  // missing there.
   countsEvents: invariant(
     "a process's own component is at most the number of its events, unless a log is lost",
     (view) =>
@@ -120,8 +124,8 @@ function eventsIn(logs: Logs): readonly EventName[] {
 /**
  * Whether one event happened before another: a → b. It doesn't use the clocks.
  *
- * This is the case if `first` is linked to `second`, or happened before an event that is. An event is linked to the
- * previous one of its process, and a receipt to the event that sent the message.
+ * This is the case if `first` is linked to `second`, or happened before an event that is. An event
+ * is linked to the previous one of its process, and a receipt to the event that sent the message.
  *
  * Source: Lamport 1978, the definition of "happened before".
  */
@@ -137,7 +141,9 @@ function happenedBefore(logs: Logs, first: EventName, second: EventName): boolea
   return false;
 }
 
-/** Whether one clock is smaller than another: no component is greater, and at least one is smaller. */
+/**
+ * Whether one clock is smaller than another: no component is greater, and at least one is smaller.
+ */
 export function isLess(first: VectorClock, second: VectorClock): boolean {
   return isAtMost(first, second) && !isAtMost(second, first);
 }

@@ -7,7 +7,8 @@ import { mutations } from './mutations.ts';
 import { survivors } from './survivors.ts';
 import { properties } from './properties.ts';
 
-// To learn the protocol, read `model.ts` and `chart.ts`. This file adds sizes and mutations, the lab and the pages.
+// To learn the protocol, read `model.ts` and `chart.ts`. This file adds sizes and mutations, the
+// lab and the pages.
 
 export { vectorClockMonitors } from './monitors.ts';
 export type { Durable, EventName, VectorClock } from './chart.ts';
@@ -37,7 +38,10 @@ export const roles = (given: Omit<ValuesOf<typeof parameters>, 'unreliable'>) =>
   };
 };
 
-/** With `smaller: 'or-equal'`, two equal clocks also violate the strong clock condition. Older traces need that rule. */
+/**
+ * With `smaller: 'or-equal'`, two equal clocks also violate the strong clock condition. Older
+ * traces need that rule.
+ */
 const strongClockCondition: typeof properties.strongClockCondition = {
   ...properties.strongClockCondition,
   holds: (view) =>

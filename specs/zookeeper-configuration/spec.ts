@@ -86,8 +86,8 @@ const writer = setup({
 });
 
 /**
- * The same writer, for a configuration of several nodes. It deletes `ready` while it changes them. It can send all
- * requests at once, because the service executes the requests of a client in order.
+ * The same writer, for a configuration of several nodes. It deletes `ready` while it changes them.
+ * It can send all requests at once, because the service executes the requests of a client in order.
  *
  * Source: Hunt, Konar, Junqueira & Reed 2010, §2.3.
  */
@@ -109,8 +109,8 @@ export interface Reader extends Client {
 /**
  * A client that keeps a copy of the configuration, and reads it again after a change.
  *
- * A single request reads the data and sets the watch, so no change can happen in between. After it has reconnected, the
- * reader sets the watch again, and sends the last zxid it has seen.
+ * A single request reads the data and sets the watch, so no change can happen in between. After it
+ * has reconnected, the reader sets the watch again, and sends the last zxid it has seen.
  *
  * Source: Hunt, Konar, Junqueira & Reed 2010, §2.4, "Configuration Management".
  * Left out: a new session after an expired one, in which the reader would start again.
@@ -191,9 +191,9 @@ const reader = setup({
 });
 
 /**
- * The same reader, for a configuration of several nodes. The configuration is complete while `ready` exists. The reader
- * watches this node, reads the others, and starts again when it is deleted. The notification arrives before any changed
- * data.
+ * The same reader, for a configuration of several nodes. The configuration is complete while
+ * `ready` exists. The reader watches this node, reads the others, and starts again when it is
+ * deleted. The notification arrives before any changed data.
  *
  * Source: Hunt, Konar, Junqueira & Reed 2010, §2.3.
  */
@@ -252,11 +252,13 @@ export const roles = ({ readers, writes, parts }: ValuesOf<typeof parameters>) =
   return {
     service: ensemble({
       clients: ['writer', ...processIds('reader', readers)],
-      // The network below is the connection, so that a check can show what happens without its order.
+      // The network below is the connection, so that a check can show what happens without its
+      // order.
       ordered: false,
       // No client restores a watch on a missing node.
       remembersWatches: false,
-      // `quiescentFresh` expects a write to send its notifications at once. Lag would also multiply the states.
+      // `quiescentFresh` expects a write to send its notifications at once. Lag would also multiply
+      // the states.
       staleReads: false,
       nodes: nodes.map((path) => ({ path, data, czxid: 0, mzxid: 0, ephemeralOwner: null })),
     }),
@@ -427,7 +429,8 @@ export const zookeeperConfiguration = defineProtocol({
       ),
     ),
 
-    // A watch for a missing node reports nothing if the node was created and deleted while the reader was disconnected.
+    // A watch for a missing node reports nothing if the node was created and deleted while the
+    // reader was disconnected.
     canMissReady: reachable(
       '`ready` is created and deleted while a reader waiting for it is disconnected, and the reader never learns of it',
       (view) =>

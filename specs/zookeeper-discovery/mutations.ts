@@ -6,7 +6,8 @@ import type { roles } from './spec.ts';
 /**
  * Bugs that hide instances, or list instances that are gone.
  *
- * Becoming ready, a delivery, a crash, the end of a session, a partition and its end are one step each.
+ * Becoming ready, a delivery, a crash, the end of a session, a partition and its end are one step
+ * each.
  */
 export const mutations = {
   'persistent-node': {

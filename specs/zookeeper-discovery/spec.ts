@@ -26,8 +26,8 @@ export interface Instance extends Client {
 }
 
 /**
- * An instance of a service. When it is ready, it creates an ephemeral node with its address. It creates a new one for
- * each session.
+ * An instance of a service. When it is ready, it creates an ephemeral node with its address. It
+ * creates a new one for each session.
  *
  * Source: Hunt, Konar, Junqueira & Reed 2010, §2.4, "Group Membership".
  * Left out: an instance that shuts down on its own.
@@ -110,8 +110,8 @@ const provider = setup({
 });
 
 /**
- * A client that looks for the instances of a service. One request lists their nodes and watches the list. Then it reads
- * the address in each node.
+ * A client that looks for the instances of a service. One request lists their nodes and watches the
+ * list. Then it reads the address in each node.
  *
  * Source: Hunt, Konar, Junqueira & Reed 2010, §2.4, "Group Membership".
  * Left out: a new session after an expired one, in which the consumer would start again.
@@ -162,8 +162,9 @@ const consumer = setup({
     connected: {
       initial: 'listing',
       after: { noPong: 'disconnected' },
-      // The list has changed, so the current reads are useless. This notification arrives before any reply that shows
-      // the change, so the consumer never waits for the address of a deleted node.
+      // The list has changed, so the current reads are useless. This notification arrives before
+      // any reply that shows the change, so the consumer never waits for the address of a deleted
+      // node.
       on: { nodeChildrenChanged: '.listing' },
       states: {
         listing: {
@@ -218,11 +219,13 @@ export const roles = ({ providers, reopenings }: ValuesOf<typeof parameters>) =>
   return {
     service: ensemble({
       clients: ['consumer', ...ids],
-      // The network below is the connection, so that a check can show what happens without its order.
+      // The network below is the connection, so that a check can show what happens without its
+      // order.
       ordered: false,
       // The consumer lists the instances again after `connect`, so it needs no restored watch.
       remembersWatches: false,
-      // `settledAccurate` expects a write to send its notifications at once. Lag would also multiply the states.
+      // `settledAccurate` expects a write to send its notifications at once. Lag would also
+      // multiply the states.
       staleReads: false,
     }),
     provider: role(crashable, {

@@ -6,8 +6,9 @@ import type { roles } from './spec.ts';
 /**
  * Bugs in the election.
  *
- * The parameters are the smallest that show each bug. A stimulus (`volunteer`, `resign`), a delivery, a crash, and the
- * end of a session are one step each. A request and its reply are two steps.
+ * The parameters are the smallest that show each bug. A stimulus (`volunteer`, `resign`), a
+ * delivery, a crash, and the end of a session are one step each. A request and its reply are two
+ * steps.
  */
 export const mutations = {
   'no-recheck': {

@@ -26,8 +26,9 @@ const directory = 'election';
 const state: Path = { directory: 'state', name: 'epoch', sequence: null };
 
 /**
- * A candidate. It waits in a queue, as for a lock, and is elected when its node is the first. Before it leads, it reads
- * the state of the previous leader, and publishes its own epoch. The reply confirms that it leads.
+ * A candidate. It waits in a queue, as for a lock, and is elected when its node is the first.
+ * Before it leads, it reads the state of the previous leader, and publishes its own epoch. The
+ * reply confirms that it leads.
  *
  * Source: Apache ZooKeeper 2022, "Recipes and Solutions", section "Leader Election".
  */
@@ -36,7 +37,9 @@ const candidate = setup({
     // One name for each session that it can have.
     input: {} as Client & { readonly guids: readonly string[] },
     context: {} as Queued & {
-      /** The epoch in which the candidate leads, has led, or is about to lead; 0 before the first. */
+      /**
+       * The epoch in which the candidate leads, has led, or is about to lead; 0 before the first.
+       */
       readonly epoch: number;
     },
     events: {} as { type: 'volunteer' | 'resign' } | Received<QueueAnswer | Data | DataSet>,
@@ -81,7 +84,8 @@ const candidate = setup({
           entry: 'load',
           on: {
             data: [
-              // It still leads, or leads again, because no other candidate was elected in the meantime.
+              // It still leads, or leads again, because no other candidate was elected in the
+              // meantime.
               { guard: withEvent('isOwn'), target: 'leading' },
               { target: 'claiming', actions: withEvent('takeNextEpoch') },
             ],
@@ -125,11 +129,13 @@ export const roles = ({ candidates, sessions }: ValuesOf<typeof parameters>) => 
   return {
     service: ensemble({
       clients: ids,
-      // The network below is the connection, so that a check can show what happens without its order.
+      // The network below is the connection, so that a check can show what happens without its
+      // order.
       ordered: false,
       // No client restores a watch on a missing node.
       remembersWatches: false,
-      // `noLostWakeup` expects a write to send its notifications at once. Lag would also multiply the states.
+      // `noLostWakeup` expects a write to send its notifications at once. Lag would also multiply
+      // the states.
       staleReads: false,
       nodes: [{ path: state, data: '0', czxid: 0, mzxid: 0, ephemeralOwner: null }],
     }),
@@ -157,7 +163,10 @@ const hasSecond = (view: View) =>
 
 const epochOf = (view: View) => Number(view.process('service').context.nodes[0]?.data);
 
-/** The election of the ZooKeeper recipes: a queue of nodes, and a state that each leader passes on to the next. */
+/**
+ * The election of the ZooKeeper recipes: a queue of nodes, and a state that each leader passes on
+ * to the next.
+ */
 export const zookeeperElection = defineProtocol({
   id: 'zookeeper-election',
   title: 'ZooKeeper leader election',
@@ -186,7 +195,8 @@ export const zookeeperElection = defineProtocol({
   time: ({ accurate }) => ({ timeouts: accurate ? 'accurate' : 'nondeterministic' }),
   // What an election guarantees, and situations that can occur.
   //
-  // "A candidate leads" means that the candidate believes so. It may not know that its session has ended.
+  // "A candidate leads" means that the candidate believes so. It may not know that its session has
+  // ended.
   properties: ({ invariant, stepInvariant, reachable, leadsTo }) => ({
     // Holds only if no live candidate is considered dead.
     oneLeader: invariant(

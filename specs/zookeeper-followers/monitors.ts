@@ -13,8 +13,8 @@ const version: SequentialObject<number, number, boolean> = {
 };
 
 /**
- * The calls and replies of a client. After it has moved to another server, it doesn't know whether its last write was
- * executed.
+ * The calls and replies of a client. After it has moved to another server, it doesn't know whether
+ * its last write was executed.
  */
 const heard = {
   writeBegan: (began: Received<WriteBegan>) => ({ client: nameOf(began), call: began.version }),

@@ -2,7 +2,10 @@ import { alterChart, broadcast, reply, send, withEvent } from '#faultline';
 import type { ProcessId, Received, Sent } from '#faultline';
 import { assign, emit, setup } from 'xstate';
 
-/** The data of a server: two nodes that are always written together in one `multi`, and their version. */
+/**
+ * The data of a server: two nodes that are always written together in one `multi`, and their
+ * version.
+ */
 export interface Tree {
   /** The ID of the last transaction. */
   readonly zxid: number;
@@ -17,7 +20,9 @@ export interface OnConnection {
   readonly connection: number;
 }
 
-/** Client to server: read both nodes. The server answers from its own copy, which may be outdated. */
+/**
+ * Client to server: read both nodes. The server answers from its own copy, which may be outdated.
+ */
 export type Read = { readonly type: 'read' };
 /** Client to server: set both nodes if they still have this version (`multi` with a version). */
 export type Write = OnConnection & {
@@ -64,7 +69,10 @@ export type Committed = { readonly type: 'committed'; readonly zxid: number };
 export type WriteBegan = OnConnection & { readonly type: 'writeBegan'; readonly version: number };
 /** Observed: a client is told whether its write was executed. */
 export type WriteEnded = OnConnection & { readonly type: 'writeEnded'; readonly isDone: boolean };
-/** Observed: a client requests a `sync`, gets its reply, or gets any reply with the last transaction of a server. */
+/**
+ * Observed: a client requests a `sync`, gets its reply, or gets any reply with the last transaction
+ * of a server.
+ */
 export type Noticed =
   { readonly type: 'syncBegan' | 'syncEnded' } | { readonly type: 'seen'; readonly zxid: number };
 
@@ -74,8 +82,10 @@ const empty: Tree = { zxid: 0, version: 0, first: 0, second: 0 };
 /**
  * The leader. It puts all writes in order, and sends them to all servers.
  *
- * Source: Hunt, Konar, Junqueira & Reed 2010, §4.1 to §4.4; Apache ZooKeeper 2022, "Programmer's Guide".
- * Left out: the atomic broadcast between servers, and crashes of the leader. A transaction is a single step.
+ * Source: Hunt, Konar, Junqueira & Reed 2010, §4.1 to §4.4; Apache ZooKeeper 2022, "Programmer's
+ * Guide".
+ * Left out: the atomic broadcast between servers, and crashes of the leader. A transaction is a
+ * single step.
  */
 export const leader = setup({
   types: {
@@ -127,8 +137,8 @@ export const leader = setup({
 });
 
 /**
- * A deposed leader that doesn't know it. It can't get a majority for a write. But it answers a `sync` without asking
- * other servers.
+ * A deposed leader that doesn't know it. It can't get a majority for a write. But it answers a
+ * `sync` without asking other servers.
  *
  * Source: Apache ZooKeeper 2022, issue ZOOKEEPER-1675, "Make sync a quorum operation".
  */
@@ -137,7 +147,8 @@ export const deposedLeader = alterChart(leader, {
 });
 
 /**
- * A server that follows the leader. It answers reads from its own copy, and forwards writes to the leader.
+ * A server that follows the leader. It answers reads from its own copy, and forwards writes to the
+ * leader.
  *
  * Source: Hunt, Konar, Junqueira & Reed 2010, §4.4.
  * Left out: sessions, watches, and crashes of servers.
@@ -194,7 +205,8 @@ export const server = setup({
       on: {
         read: { actions: 'answerRead' },
         write: { actions: withEvent('propose') },
-        // Messages arrive in order, so the reply of the leader comes after all earlier transactions.
+        // Messages arrive in order, so the reply of the leader comes after all earlier
+        // transactions.
         sync: { actions: withEvent('flush') },
         flushed: { actions: withEvent('answerSync') },
         commit: [

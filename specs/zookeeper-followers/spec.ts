@@ -55,8 +55,8 @@ const answered = {
 } as const;
 
 /**
- * A client that is connected to one server at a time. It reads, increments what it has read, syncs, and moves to
- * another server. Each reply contains the last transaction of the server.
+ * A client that is connected to one server at a time. It reads, increments what it has read, syncs,
+ * and moves to another server. Each reply contains the last transaction of the server.
  *
  * Source: Hunt, Konar, Junqueira & Reed 2010, §2.3 and §4.4.
  * Left out: concurrent requests of one client.
@@ -241,8 +241,8 @@ export const zookeeperFollowers = defineProtocol({
   // Servers don't crash, because elections and the recovery of a server are left out.
   faults: { crash: { roles: ['client'], max: 0, diskless: true } },
   faultNote: sessionNote,
-  // What an ensemble guarantees although its servers can lag behind, and situations that can occur. Monitors check what
-  // clients see.
+  // What an ensemble guarantees although its servers can lag behind, and situations that can occur.
+  // Monitors check what clients see.
   properties: ({ invariant, stepInvariant, reachable, leadsTo }) => ({
     // Each client writes the value it has read plus one, so the value counts the writes.
     noLostUpdate: invariant(
@@ -326,7 +326,8 @@ export const zookeeperFollowers = defineProtocol({
   monitors,
   expectations: (chosen) => ({
     ...outOfReachIn(chosen),
-    // A server that syncs with a deposed leader is not up to date. Only the last server has such a leader.
+    // A server that syncs with a deposed leader is not up to date. Only the last server has such a
+    // leader.
     ...(chosen.deposed &&
       chosen.clients + chosen.moves >= chosen.servers &&
       (chosen.clients > 1 || chosen.requests > 3) && { freshAfterSync: violated }),
@@ -351,7 +352,8 @@ function outOfReachIn({ servers, clients, requests, moves, deposed }: ValuesOf<t
   // If two clients stay at their servers, the one with the deposed leader can't write.
   const isOneWriter = clients === 1 || (deposed && servers === 2 && clients === 2 && moves === 0);
   return {
-    // A single writer sees old data, or waits behind another write, only after it has moved to another server.
+    // A single writer sees old data, or waits behind another write, only after it has moved to
+    // another server.
     ...(isOneWriter && (requests < 4 || moves < away) && { canComeTooLate: violated }),
     ...(isOneWriter && (requests < 3 || moves < away) && { canFlush: violated }),
     ...(clients === 1 && (requests < 3 || moves === 0) && { canReadStale: violated }),

@@ -5,8 +5,9 @@ import type { roles } from './spec.ts';
 /**
  * Bugs in the lock.
  *
- * The parameters are the smallest that show each bug. A stimulus (`acquire`, `work`, `release`), a delivery, a crash,
- * and the end of a session are one step each. A request and its reply are two steps.
+ * The parameters are the smallest that show each bug. A stimulus (`acquire`, `work`, `release`), a
+ * delivery, a crash, and the end of a session are one step each. A request and its reply are two
+ * steps.
  */
 export const mutations = {
   'no-recheck': {

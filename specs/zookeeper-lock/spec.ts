@@ -27,8 +27,8 @@ const directory = 'lock';
 /**
  * A client of the lock. It creates a node, and holds the lock when its node is the first.
  *
- * Each node has a unique name (`guid`). With this name, the client can find its node if the connection and the reply to
- * `create` were lost. The number of the node is the fencing token.
+ * Each node has a unique name (`guid`). With this name, the client can find its node if the
+ * connection and the reply to `create` were lost. The number of the node is the fencing token.
  *
  * Source: Apache ZooKeeper 2022, "Recipes and Solutions", section "Locks".
  * Left out: concurrent requests of one client, and requests that are lost with the connection.
@@ -79,7 +79,8 @@ const client = setup({
     },
     connected: {
       initial: 'creating',
-      // There was no message from the service for a while, so a lock holder can't rely on the lock now.
+      // There was no message from the service for a while, so a lock holder can't rely on the lock
+      // now.
       after: { noPong: 'disconnected' },
       states: {
         ...queue.waitingFor('holding'),
@@ -121,11 +122,13 @@ export const roles = ({ clients, attempts }: ValuesOf<typeof parameters>) => {
   return {
     service: ensemble({
       clients: ids,
-      // The network below is the connection, so that a check can show what happens without its order.
+      // The network below is the connection, so that a check can show what happens without its
+      // order.
       ordered: false,
       // No client restores a watch on a missing node.
       remembersWatches: false,
-      // `noLostWakeup` expects a write to send its notifications at once. Lag would also multiply the states.
+      // `noLostWakeup` expects a write to send its notifications at once. Lag would also multiply
+      // the states.
       staleReads: false,
     }),
     client: role(crashable, {
@@ -153,7 +156,10 @@ const liveHolders = (view: View) => queue.inSessions(view, withTag(view, 'client
 const isSecond = ({ context }: ReturnType<typeof liveHolders>[number]) =>
   context.node?.sequence === 1;
 
-/** The lock of the ZooKeeper recipes: a queue of nodes, in which each client watches its predecessor's node. */
+/**
+ * The lock of the ZooKeeper recipes: a queue of nodes, in which each client watches its
+ * predecessor's node.
+ */
 export const zookeeperLock = defineProtocol({
   id: 'zookeeper-lock',
   title: 'ZooKeeper lock',
@@ -180,7 +186,8 @@ export const zookeeperLock = defineProtocol({
   time: ({ accurate }) => ({ timeouts: accurate ? 'accurate' : 'nondeterministic' }),
   // What the lock guarantees, and situations that can occur.
   //
-  // "A client holds the lock" means that the client believes so. It may not know that its session has ended.
+  // "A client holds the lock" means that the client believes so. It may not know that its session
+  // has ended.
   properties: ({ invariant, stepInvariant, reachable, deadlockFree, leadsTo }) => ({
     // Holds only if no live client is considered dead.
     mutualExclusion: invariant(
@@ -249,7 +256,8 @@ export const zookeeperLock = defineProtocol({
       {
         harm: 'a client waits forever',
         source: 'Hunt et al. 2010, §2.4',
-        // Messages arrive, timers fire when they can, pauses and partitions end, and locks are released.
+        // Messages arrive, timers fire when they can, pauses and partitions end, and locks are
+        // released.
         fairness: [
           weak('deliver'),
           weak('timeout'),

@@ -2,7 +2,8 @@ import type * as api from './messages.ts';
 import { directoryText, isSame, znodeText, type Session, type Watch, type Znode } from './tree.ts';
 
 /**
- * A request or a reply as it reads in a trace: `create /election/n-`, `getChildren /election: 3 children`.
+ * A request or a reply as it reads in a trace: `create /election/n-`,
+ * `getChildren /election: 3 children`.
  *
  * @param replies - The messages that the step sends to the client, if it executes a request.
  */

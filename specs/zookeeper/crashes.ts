@@ -38,7 +38,10 @@ interface SeenWatch {
   readonly children?: readonly [count: number, created: number];
 }
 
-/** A crash ends all watches. A client library may set them again, and then those fire whose nodes have changed meanwhile. */
+/**
+ * A crash ends all watches. A client library may set them again, and then those fire whose nodes
+ * have changed meanwhile.
+ */
 export const endingConnection = {
   keys: ['watches'],
   resends: restoresIn,
@@ -94,7 +97,9 @@ const restore = enqueueActions<Tree, Restore, undefined, AnyEventObject>(
   },
 );
 
-/** The notification that a restored watch sends immediately. Undefined if the watch keeps waiting. */
+/**
+ * The notification that a restored watch sends immediately. Undefined if the watch keeps waiting.
+ */
 function missedBy(tree: Tree, seen: SeenWatch, zxid: number): WatchEvent | undefined {
   const { watch, existed = true, children = [] } = seen;
   if (watch.kind === 'data')

@@ -1,7 +1,9 @@
 /**
- * Followers that lag behind the leader. Each session has a follower of its own, which answers its reads and fires its watches.
+ * Followers that lag behind the leader. Each session has a follower of its own, which answers its
+ * reads and fires its watches.
  *
- * Source: Hunt, Konar, Junqueira & Reed 2010, §4.4. The spec `zookeeper-followers` has the servers as processes.
+ * Source: Hunt, Konar, Junqueira & Reed 2010, §4.4. The spec `zookeeper-followers` has the servers
+ * as processes.
  */
 import { alterChart, role, type ProcessId, type Received } from '#faultline';
 import type { Role } from '#faultline/internal';
@@ -38,7 +40,9 @@ interface Lingering extends Pick<Session, 'id' | 'client'> {
   readonly replica: Replica;
 }
 
-/** The follower of a session applies its next transaction, or learns that the session has expired. */
+/**
+ * The follower of a session applies its next transaction, or learns that the session has expired.
+ */
 export interface CatchUp extends api.InSession {
   readonly type: 'catchUp';
   /** An index into {@link deletionOrders}, unless it is 0. */
@@ -61,8 +65,9 @@ interface Outcome {
 /**
  * The changes to a role whose followers can lag.
  *
- * The stimulus `catchUp` advances one follower, and need never occur. The promise `replication` advances all of them. Default
- * fairness covers a promise, but no message fault or clock affects it, so a follower can lag for any finite time.
+ * The stimulus `catchUp` advances one follower, and need never occur. The promise `replication`
+ * advances all of them. Default fairness covers a promise, but no message fault or clock affects
+ * it, so a follower can lag for any finite time.
  */
 export function laggingRole(own: Role): Partial<Role> {
   const { chart, stimuliOf, chooseStimuli } = role(withLag(own.chart), {
@@ -227,7 +232,9 @@ const answerRefusal = action<EventObject & api.InSession, object>(({ enqueue }, 
   enqueue({ type: 'refuse', params });
 });
 
-/** Adds a transaction to every backlog. The follower of its own session applies it before the reply. */
+/**
+ * Adds a transaction to every backlog. The follower of its own session applies it before the reply.
+ */
 const notifyWatchers = applying<EventObject & api.InSession, readonly Change[]>(
   ({ context, event }, changes) => {
     const writers = event.type === 'expire' ? [] : [event.session];
@@ -247,8 +254,9 @@ const notifyWatchers = applying<EventObject & api.InSession, readonly Change[]>(
 );
 
 /**
- * A follower learns late of an expiry, too, so a deposed leader can still read its own ephemeral node. If a session has no
- * such node, no read can show its expiry, and the delay would only add states.
+ * A follower learns late of an expiry, too, so a deposed leader can still read its own ephemeral
+ * node. If a session has no such node, no read can show its expiry, and the delay would only add
+ * states.
  */
 const notifySessionEnd = action<EventObject & api.InSession, object>(
   ({ context, event: { session: id }, enqueue }, params) => {
@@ -333,8 +341,9 @@ function eventsOf(tree: Tree, session: number, changes: readonly Change[]) {
 }
 
 /**
- * The orders of an ended session's deletions that another session can tell apart by its notifications. The given order is the
- * first, and each one leaves out the deletions that fire no watch.
+ * The orders of an ended session's deletions that another session can tell apart by its
+ * notifications. The given order is the first, and each one leaves out the deletions that fire no
+ * watch.
  *
  * Source: `DataTree.killSession` in ZooKeeper 3.8, which takes the nodes from a hash set.
  * Cost: n! for n watched nodes.

@@ -1,4 +1,7 @@
-/** A path in the tree, such as `/lock/a-0000000003`: a directory, a name, and the number of a sequential node. */
+/**
+ * A path in the tree, such as `/lock/a-0000000003`: a directory, a name, and the number of a
+ * sequential node.
+ */
 export interface Path {
   /** The path of the parent, such as `lock` or `locks/orders`; empty for the root. */
   readonly directory: string;
@@ -41,7 +44,9 @@ type SetDataOperation = Conditional & { readonly type: 'setData'; readonly data:
 type CheckOperation = Conditional & { readonly type: 'check' };
 type Conditional = {
   readonly path: Path;
-  /** The version that the node must have; -1, the default, allows any. Needs the option `versions`. */
+  /**
+   * The version that the node must have; -1, the default, allows any. Needs the option `versions`.
+   */
   readonly version?: number | undefined;
 };
 
@@ -63,16 +68,22 @@ export type GetChildren = InSession & {
   readonly directory: string;
   readonly watch: boolean;
 };
-/** Reconnect to the same session. Its watches on nodes are gone, and those on children are restored. */
+/**
+ * Reconnect to the same session. Its watches on nodes are gone, and those on children are restored.
+ */
 export type Connect = InSession & { readonly type: 'connect' };
-/** Restore a watch on a node, and notify me immediately if it would have fired since this transaction. */
+/**
+ * Restore a watch on a node, and notify me immediately if it would have fired since this
+ * transaction.
+ */
 export type SetWatch = InSession & {
   readonly type: 'setWatch';
   readonly path: Path;
   readonly zxid: number;
   /**
-   * Whether the node existed when the watch was set. If not, the watch waits for `nodeCreated`. By default, false if
-   * `connect` has removed the session's watch on this node while the node was missing.
+   * Whether the node existed when the watch was set. If not, the watch waits for `nodeCreated`. By
+   * default, false if `connect` has removed the session's watch on this node while the node was
+   * missing.
    */
   readonly existed?: boolean;
 };
@@ -81,7 +92,9 @@ export type Close = InSession & { readonly type: 'close' };
 /** Open a new session. */
 export type Open = {
   readonly type: 'open';
-  /** How long the session outlasts the last heartbeat. By default, the role's `sessionTimeoutMs`. */
+  /**
+   * How long the session outlasts the last heartbeat. By default, the role's `sessionTimeoutMs`.
+   */
   readonly timeoutMs?: number;
 };
 /** Wait until my server has all earlier transactions. */
@@ -115,14 +128,18 @@ type WithData<Full, Value> = Omit<Full, 'data'> &
   ({ readonly data: Value } | ('' extends Value ? { readonly data?: never } : never));
 
 /**
- * Every message that the role `ensemble` sends: replies, failures and notifications. `Value` is the type of the nodes' data.
+ * Every message that the role `ensemble` sends: replies, failures and notifications. `Value` is the
+ * type of the nodes' data.
  *
  * @example
  * setup({ types: { events: {} as Received<ZooKeeperResponse> } });
  */
 export type ZooKeeperResponse<Value = string> = Exclude<Answer, Data> | Data<Value>;
 
-/** The requests with all their fields, and with text as data. For your own charts, use {@link ZooKeeperRequest}. */
+/**
+ * The requests with all their fields, and with text as data. For your own charts, use
+ * {@link ZooKeeperRequest}.
+ */
 export type Request =
   | Create
   | Delete
@@ -212,8 +229,8 @@ export type Closed = { readonly type: 'closed' };
 export type SessionExpired = { readonly type: 'sessionExpired'; readonly session: number };
 
 /**
- * The notification of a watch, which is sent only once: the node was created, deleted or changed, or the directory has
- * other nodes.
+ * The notification of a watch, which is sent only once: the node was created, deleted or changed,
+ * or the directory has other nodes.
  */
 export type WatchEvent =
   | { readonly type: 'nodeCreated'; readonly path: Path }

@@ -37,9 +37,9 @@ export const connectAgain = ({ context: { session } }: Of<Client>): api.Connect 
 };
 
 /**
- * The context of a client with a node in a queue of ephemeral, sequential nodes. It has its turn when its node is the
- * first. Until then, it watches its predecessor's node. The charts of the lock and of the election share these guards,
- * actions and states.
+ * The context of a client with a node in a queue of ephemeral, sequential nodes. It has its turn
+ * when its node is the first. Until then, it watches its predecessor's node. The charts of the lock
+ * and of the election share these guards, actions and states.
  *
  * Source: Apache ZooKeeper 2022, "Recipes and Solutions", sections "Locks" and "Leader Election".
  */
@@ -173,7 +173,8 @@ export const waitingFor = <const First extends string>(first: First) =>
         ],
       },
     },
-    // The predecessor's node may have been deleted since the list was read. Then the process reads the list again.
+    // The predecessor's node may have been deleted since the list was read. Then the process reads
+    // the list again.
     checking: {
       tags: 'queued',
       entry: 'watchPredecessor',
@@ -245,7 +246,9 @@ export function inSessions<One extends Of<Client>>(
   return all.filter(({ context }) => sessions.some(({ id }) => id === context.session));
 }
 
-/** Whether the session of a client has ended, and a partition keeps the client from learning of it. */
+/**
+ * Whether the session of a client has ended, and a partition keeps the client from learning of it.
+ */
 export function hasExpiredUnaware(
   view: View,
   client: Of<Client> & { readonly id: ProcessId },
@@ -267,8 +270,8 @@ interface Waiter extends Of<Queued> {
 }
 
 /**
- * Whether every waiting process watches an existing node, or a notification of its deletion is in flight. Processes
- * whose session has ended don't count, because they are notified of that.
+ * Whether every waiting process watches an existing node, or a notification of its deletion is in
+ * flight. Processes whose session has ended don't count, because they are notified of that.
  */
 export function areWoken(view: View, all: readonly Waiter[]): boolean {
   const { watches, nodes } = view.process('service').context;
@@ -293,7 +296,8 @@ export function waitsForItself({ guid, predecessor }: Queued): boolean {
   return guid !== null && predecessor?.name === guid;
 }
 
-// Bugs of processes in a queue, as changes of a chart, for the mutations of the lock and the election.
+// Bugs of processes in a queue, as changes of a chart, for the mutations of the lock and the
+// election.
 
 const connectedWith = (states: object) => ({ states: { connected: { states } } });
 
@@ -327,10 +331,16 @@ export const makesNodeThatStays = (directory: string) => {
   return { actions: { create } };
 };
 
-/** After a lost connection, a process creates another node without looking for the one it may already have. */
+/**
+ * After a lost connection, a process creates another node without looking for the one it may
+ * already have.
+ */
 export const neverRecovers = { states: { disconnected: { on: { connected: 'connected' } } } };
 
-/** A process that can't reach the service opens a new session, but keeps using the node of the old one. */
+/**
+ * A process that can't reach the service opens a new session, but keeps using the node of the old
+ * one.
+ */
 export const keepsOldNode = {
   states: {
     disconnected: { after: { noPong: 'reopening' } },

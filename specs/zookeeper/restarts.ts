@@ -43,8 +43,8 @@ const action = enqueueActions<
 >;
 
 /**
- * A service whose clients can restart. A client's watches end with its connection. The client hears nothing of its
- * earlier sessions, unless it sends a request in one of them.
+ * A service whose clients can restart. A client's watches end with its connection. The client hears
+ * nothing of its earlier sessions, unless it sends a request in one of them.
  */
 export function withRestartingClients(chart: AnyStateMachine): AnyStateMachine {
   // The user may have changed these actions, so they still run, under other names.
@@ -85,7 +85,10 @@ const attach = action(({ context, event: { from: to, session = 0 }, enqueue }) =
     enqueue.emit({ type: 'sessionExpired', to, session });
 });
 
-/** Only `close` stops a timer. `always` would come too late, and take the closed session for an expired one. */
+/**
+ * Only `close` stops a timer. `always` would come too late, and take the closed session for an
+ * expired one.
+ */
 const stopTimer = action((step, params) => {
   if (usesDetached(step)) step.enqueue(attach);
   step.enqueue({ type: 'cancelExpiry', params });

@@ -20,48 +20,66 @@ import { directoryText, isSame, parsePath, type Tree, type Znode } from './tree.
 export interface EnsembleOptions<Value = string> {
   /** The processes that have a session at the start. The first one has session 1. */
   readonly clients: readonly ProcessId[];
-  /** The nodes at the start; none by default. A node without other fields is persistent and has empty data. */
+  /**
+   * The nodes at the start; none by default. A node without other fields is persistent and has
+   * empty data.
+   */
   readonly nodes?: readonly (Pick<Znode, 'path'> & Partial<Znode<Value>>)[];
   /**
-   * The directories at the start, besides the root and those of `nodes`. They are nodes, so clients can create and delete
-   * directories. By default, every directory always exists.
+   * The directories at the start, besides the root and those of `nodes`. They are nodes, so clients
+   * can create and delete directories. By default, every directory always exists.
    */
   readonly directories?: readonly string[];
   /** Whether nodes have versions, which replies show and writes can require. False by default. */
   readonly versions?: boolean;
   /**
-   * How long a session outlasts the last heartbeat of its client, unless `open` says otherwise; 30 by default. A record
-   * gives the timeout of each first session, by client.
+   * How long a session outlasts the last heartbeat of its client, unless `open` says otherwise; 30
+   * by default. A record gives the timeout of each first session, by client.
    */
   readonly sessionTimeoutMs?: number | Readonly<Record<ProcessId, number>>;
-  /** The time between two heartbeats of a client, in milliseconds; a third of its session's timeout by default. */
+  /**
+   * The time between two heartbeats of a client, in milliseconds; a third of its session's timeout
+   * by default.
+   */
   readonly heartbeatMs?: number;
   /** How many sessions are opened at most, including those at the start. By default, any number. */
   readonly sessionsMax?: number;
-  /** Whether children come in any order, as they do by default. If not, they come in the order of their creation. */
+  /**
+   * Whether children come in any order, as they do by default. If not, they come in the order of
+   * their creation.
+   */
   readonly shuffled?: boolean;
   /**
-   * Whether a session's server can lag behind the leader, as it can by default. If not, there are fewer states: every read is
-   * current, a write fires all its watches at once, and a session's ephemeral nodes are deleted from the oldest.
+   * Whether a session's server can lag behind the leader, as it can by default. If not, there are
+   * fewer states: every read is current, a write fires all its watches at once, and a session's
+   * ephemeral nodes are deleted from the oldest.
    */
   readonly staleReads?: boolean;
   /**
-   * Whether `connect` restores the watches on children, and remembers which removed watches were on missing nodes, as it does
-   * by default. If not, there are fewer states, but `setWatch` needs `existed: false` for a watch on a missing node.
+   * Whether `connect` restores the watches on children, and remembers which removed watches were on
+   * missing nodes, as it does by default. If not, there are fewer states, but `setWatch` needs
+   * `existed: false` for a watch on a missing node.
    */
   readonly remembersWatches?: boolean;
-  /** Whether each connection keeps its order, as it does by default. If not, messages travel over the protocol's network. */
+  /**
+   * Whether each connection keeps its order, as it does by default. If not, messages travel over
+   * the protocol's network.
+   */
   readonly ordered?: boolean;
-  /** Whether a client's library sends a request again if a crash has lost its reply; false by default, as in ZooKeeper's own client. */
+  /**
+   * Whether a client's library sends a request again if a crash has lost its reply; false by
+   * default, as in ZooKeeper's own client.
+   */
   readonly resends?: boolean;
 }
 
 /**
- * ZooKeeper, as a role of your protocol. Its processes send it requests such as `create`, `exists` and `getChildren`,
- * and it sends them replies and the notifications of their watches. `Value` is the type of the nodes' data, as
- * properties see it: `ensemble<number>({ clients })`.
+ * ZooKeeper, as a role of your protocol. Its processes send it requests such as `create`, `exists`
+ * and `getChildren`, and it sends them replies and the notifications of their watches. `Value` is
+ * the type of the nodes' data, as properties see it: `ensemble<number>({ clients })`.
  *
- * A read can be stale, unless it follows a `sync`. A session may expire at any moment, but it has to only if its client has crashed, or stays paused or cut off.
+ * A read can be stale, unless it follows a `sync`. A session may expire at any moment, but it has
+ * to only if its client has crashed, or stays paused or cut off.
  *
  * @throws FaultlineError `FL108` for an unknown or invalid option.
  */
@@ -77,7 +95,8 @@ export function ensemble(options: EnsembleOptions): Role {
   const chart = remembersWatches ? rememberingService : service;
   const declared = role(withSessionsMax(chart, sessionsMax), {
     input: inputFor(options),
-    // The servers log nodes and sessions. In `faultline run` and in older traces, watches survive a restart, too.
+    // The servers log nodes and sessions. In `faultline run` and in older traces, watches survive a
+    // restart, too.
     durable: ['zxid', 'nodes', 'creates', 'sessions', 'opened', 'watches'],
     failures: ['session *'],
     awaits: { 'session *': ({ context, timer }) => ownersOf(context, timer) },
@@ -115,7 +134,10 @@ function withSessionsMax(chart: typeof service, sessionsMax: number | undefined)
   return chart.provide({ guards: { mayOpen: ({ context }) => context.opened < sessionsMax } });
 }
 
-/** The earlier versions of the role. The oldest one lost its data in a crash, and counted from 0 despite initial nodes. */
+/**
+ * The earlier versions of the role. The oldest one lost its data in a crash, and counted from 0
+ * despite initial nodes.
+ */
 function earlierEnsembles(options: EnsembleOptions) {
   const chart = withSessionsMax(earlierService, options.sessionsMax);
   const inputsOf = () => [{ ...inputFor(options), zxid: 0, creates: {} }];

@@ -70,7 +70,10 @@ export function isOpen(tree: Tree, asked: Asked): boolean {
   return client === from;
 }
 
-/** Without the option `directories`, every directory exists. Then none can be deleted, or be a missing node. */
+/**
+ * Without the option `directories`, every directory exists. Then none can be deleted, or be a
+ * missing node.
+ */
 function requireNoDirectory(tree: Tree, operation: Asked | api.ZnodeOperation): void {
   if (tree.needsParents === true || !('path' in operation || operation.type === 'create')) return;
   const path = 'path' in operation ? operation.path : newPath(tree, operation);
@@ -119,15 +122,18 @@ const expiryOf = ({ id, timeoutMs }: Session) =>
   ] as const;
 
 /**
- * A ZooKeeper ensemble as its clients see it while a majority of its servers is up: one tree, and one transaction after
- * another.
+ * A ZooKeeper ensemble as its clients see it while a majority of its servers is up: one tree, and
+ * one transaction after another.
  *
- * Each session has a timer. Heartbeats would restart it, and the role says what that means: see `ensemble`.
+ * Each session has a timer. Heartbeats would restart it, and the role says what that means: see
+ * `ensemble`.
  *
  * Source: Hunt, Konar, Junqueira & Reed 2010, §2; Apache ZooKeeper 2022, "Programmer's Guide".
- * Differs: a client is notified that its session has expired as soon as it can be reached, without having to ask. A
- * refused write gets no zxid, so that a client that retries forever has finitely many states.
- * Left out: access control, containers, nodes with a TTL, and persistent watches. `lag.ts` adds servers that lag behind.
+ * Differs: a client is notified that its session has expired as soon as it can be reached, without
+ * having to ask. A refused write gets no zxid, so that a client that retries forever has finitely
+ * many states.
+ * Left out: access control, containers, nodes with a TTL, and persistent watches. `lag.ts` adds
+ * servers that lag behind.
  */
 export const service = setup({
   types: {
@@ -362,8 +368,8 @@ export const service = setup({
 });
 
 /**
- * The same service, which remembers watches as a client library does. `connect` keeps the watches on children, and notes
- * which of the removed watches were on missing nodes.
+ * The same service, which remembers watches as a client library does. `connect` keeps the watches
+ * on children, and notes which of the removed watches were on missing nodes.
  */
 export const rememberingService = service.provide({
   actions: {
@@ -374,7 +380,9 @@ export const rememberingService = service.provide({
   },
 });
 
-/** A remembering service as older traces have it: `connect` removes the watches on children, too. */
+/**
+ * A remembering service as older traces have it: `connect` removes the watches on children, too.
+ */
 export function droppingChildWatches(chart: typeof service): typeof service {
   return chart.provide({
     actions: {

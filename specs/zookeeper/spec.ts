@@ -22,8 +22,8 @@ import { firstOf, isSame } from './tree.ts';
 const directory = 'nodes';
 
 /**
- * A client that creates nodes, deletes them and lists them, one request after another. It detects a change that its
- * watch should have reported first.
+ * A client that creates nodes, deletes them and lists them, one request after another. It detects a
+ * change that its watch should have reported first.
  *
  * Source: Hunt, Konar, Junqueira & Reed 2010, §2.2.
  * Left out: lost connections, which the specs of the recipes have.
@@ -177,7 +177,10 @@ const zxidOf = (view: View) => view.process('service').context.zxid;
 
 const requestsIn = (view: View) => view.messages.filter(({ to }) => to === 'service').length;
 
-/** Whether the service took a step. Otherwise a new notification is only a copy that the network has made. */
+/**
+ * Whether the service took a step. Otherwise a new notification is only a copy that the network has
+ * made.
+ */
 const hasServed = (before: View, after: View) =>
   zxidOf(before) !== zxidOf(after) || requestsIn(after) < requestsIn(before);
 
@@ -310,7 +313,8 @@ export const zookeeper = defineProtocol({
     ),
   }),
   expectations: ({ clients, requests, expired }) => ({
-    // A client creates a node, deletes it and creates another one. Or another client does, after the session has ended.
+    // A client creates a node, deletes it and creates another one. Or another client does, after
+    // the session has ended.
     ...(clients === 1 && requests < 3 && { canSkipNumber: 'violated' }),
     ...(requests === 1 && { canEndAtOnce: 'violated' }),
     // A client is notified of its own change before the reply.

@@ -28,9 +28,15 @@ export interface Session {
   readonly client: ProcessId;
   /** Absent for the default. */
   readonly timeoutMs?: number;
-  /** The missing nodes whose watches `connect` has removed, until the client watches them again. Absent if there are none. */
+  /**
+   * The missing nodes whose watches `connect` has removed, until the client watches them again.
+   * Absent if there are none.
+   */
   readonly awaited?: readonly api.Path[];
-  /** The transactions that the session's follower has not applied yet, from the oldest. Absent if there are none. */
+  /**
+   * The transactions that the session's follower has not applied yet, from the oldest. Absent if
+   * there are none.
+   */
   readonly backlog?: readonly Transaction[];
 }
 
@@ -49,12 +55,15 @@ export type Replica = Pick<Tree, 'zxid' | 'nodes' | 'creates'>;
 /** The data of the service. */
 export interface Tree<Value = string> {
   /**
-   * The ID of the last transaction, which starts with the epoch of its leader ({@link firstOf}); 0 before the first.
+   * The ID of the last transaction, which starts with the epoch of its leader ({@link firstOf}); 0
+   * before the first.
    */
   readonly zxid: number;
   /** In the order of creation. */
   readonly nodes: readonly Znode<Value>[];
-  /** How many nodes were ever created in each directory. The next sequential node gets this number. */
+  /**
+   * How many nodes were ever created in each directory. The next sequential node gets this number.
+   */
   readonly creates: Readonly<Record<string, number>>;
   /** The open sessions. */
   readonly sessions: readonly Session[];
@@ -65,7 +74,9 @@ export interface Tree<Value = string> {
   readonly hasVersions?: true;
   /** Present if a directory exists only as a node. Otherwise, every directory exists. */
   readonly needsParents?: true;
-  /** The timeout of the sessions that a client opens without choosing one. Absent for the default. */
+  /**
+   * The timeout of the sessions that a client opens without choosing one. Absent for the default.
+   */
   readonly sessionTimeoutMs?: number;
 }
 
@@ -87,7 +98,8 @@ export function nodeAt({ nodes }: Tree, path: api.Path): Znode | undefined {
 }
 
 /**
- * The number before the first transaction of a leader. It is greater than all transactions of earlier leaders.
+ * The number before the first transaction of a leader. It is greater than all transactions of
+ * earlier leaders.
  *
  * @param epoch - The number of earlier leaders.
  */
@@ -139,7 +151,10 @@ function dataIn({ data = '' }: { readonly data?: string }): string {
   return data;
 }
 
-/** Removes nodes in one transaction. If one is created again as a directory, its numbers start with 0. */
+/**
+ * Removes nodes in one transaction. If one is created again as a directory, its numbers start
+ * with 0.
+ */
 export function withoutNodes(tree: Tree, paths: readonly api.Path[]): Partial<Tree> {
   const isLeft = (path: api.Path) => !paths.some((gone) => isSame(gone, path));
   const creates = Object.entries(tree.creates).filter(([key]) => isLeft(parsePath(key)));
@@ -173,7 +188,9 @@ export function statAt(tree: Tree, path: api.Path): api.NodeStat {
   return { version, czxid, mzxid, ephemeralOwner };
 }
 
-/** Why ZooKeeper refuses an operation; undefined if it doesn't. It tests the reasons in this order. */
+/**
+ * Why ZooKeeper refuses an operation; undefined if it doesn't. It tests the reasons in this order.
+ */
 export function refusalFor(
   tree: Tree,
   operation: api.ZnodeOperation,
@@ -238,7 +255,10 @@ export function afterMulti(
   return { tree: { ...tree, zxid }, changes, answer: { type: 'multiDone', results } };
 }
 
-/** Adds the watch that a request sets, in the order of the sessions. A session can have each watch only once. */
+/**
+ * Adds the watch that a request sets, in the order of the sessions. A session can have each watch
+ * only once.
+ */
 export function withWatch(
   { watches }: Tree,
   asked: api.Exists | api.GetData | api.GetChildren | api.SetWatch,
@@ -268,7 +288,10 @@ export function missedEvent(tree: Tree, asked: api.SetWatch): api.WatchEvent | u
   return node.mzxid > zxid ? { type: 'nodeDataChanged', path } : undefined;
 }
 
-/** The nodes whose creation a session waits for, with a watch that is set or that `connect` has removed. */
+/**
+ * The nodes whose creation a session waits for, with a watch that is set or that `connect` has
+ * removed.
+ */
 export function awaitedBy(tree: Tree, session: number): readonly api.Path[] {
   const seen = seenBy(tree, session);
   const watched = tree.watches.flatMap((watch) =>
@@ -306,8 +329,9 @@ export function eventFor(watch: Watch, changes: readonly Change[]): api.WatchEve
 }
 
 /**
- * The watches that these changes fire, in the order of their notifications: for each change, the watches of the node come
- * before those of its directory. A session that watches both the data and the children of a deleted node is notified once.
+ * The watches that these changes fire, in the order of their notifications: for each change, the
+ * watches of the node come before those of its directory. A session that watches both the data and
+ * the children of a deleted node is notified once.
  */
 export function firedBy({ watches }: Tree, changes: readonly Change[]): readonly FiredWatch[] {
   const left = new Set(watches);
@@ -361,7 +385,10 @@ export function directoryText(directory: string): string {
   return directory.startsWith('/') ? directory : `/${directory}`;
 }
 
-/** The path of a node from its text, with or without the first slash. Ten digits at its end are its number. */
+/**
+ * The path of a node from its text, with or without the first slash. Ten digits at its end are its
+ * number.
+ */
 export function parsePath(text: string): api.Path {
   const [, directory = '', name = '', digits] = /^\/?(?:(.*)\/)?(.*?)(\d{10})?$/.exec(text) ?? [];
   return { directory, name, sequence: digits === undefined ? null : Number(digits) };

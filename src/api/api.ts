@@ -3,11 +3,16 @@
  *
  * Most protocols need only these twenty names:
  *
- * - Declare a protocol: {@link defineProtocol}, {@link role}, {@link processIds}, {@link integer}, {@link boolean}, {@link choice}
- * - Write its charts: {@link send}, {@link reply}, {@link broadcast}, {@link Sent}, {@link Received}
+ * - Declare a protocol: {@link defineProtocol}, {@link role}, {@link processIds}, {@link integer},
+ *   {@link boolean}, {@link choice}
+ * - Write its charts: {@link send}, {@link reply}, {@link broadcast}, {@link Sent},
+ *   {@link Received}
  * - Write its properties: {@link propertiesFor}, {@link weak}, {@link monitor}
  * - Check it: {@link check}, {@link walk}
- * - Test it, with `faultline/testing`: {@link faultline/testing!expectHolds | expectHolds}, {@link faultline/testing!expectCaught | expectCaught}, {@link faultline/testing!expectNoViolation | expectNoViolation}, {@link faultline/testing!expectConforms | expectConforms}
+ * - Test it, with `faultline/testing`: {@link faultline/testing!expectHolds | expectHolds},
+ *   {@link faultline/testing!expectCaught | expectCaught},
+ *   {@link faultline/testing!expectNoViolation | expectNoViolation},
+ *   {@link faultline/testing!expectConforms | expectConforms}
  *
  * @module faultline
  */

@@ -1,4 +1,5 @@
-// What a user's own file imports as `faultline` in the lab. The pages of bundled specs don't load the code for machines.
+// What a user's own file imports as `faultline` in the lab. The pages of bundled specs don't load
+// the code for machines.
 export * from './for-specs.ts';
 export { program } from '../protocol/program.ts';
 export { machineFromJson } from '../check/machine/machine-from-json.ts';

@@ -1,5 +1,5 @@
-// The part of the checker that bundled specs import as `#faultline` and `#faultline/internal`, in the command and in the
-// lab. It is small, so that both start fast.
+// The part of the checker that bundled specs import as `#faultline` and `#faultline/internal`, in
+// the command and in the lab. It is small, so that both start fast.
 export { FaultlineError } from '../base/errors.ts';
 export { boolean, choice, integer } from '../protocol/parameters.ts';
 export { nonceType, processIds, role } from '../protocol/role.ts';

@@ -1,6 +1,7 @@
 /**
- * The internal names that our tests, page generators and bundled specs import as `#faultline/internal`. Any version can change
- * them. A built spec gets only those that `for-specs.ts` exports, too.
+ * The internal names that our tests, page generators and bundled specs import as
+ * `#faultline/internal`. Any version can change them. A built spec gets only those that
+ * `for-specs.ts` exports, too.
  *
  * @module
  * @internal

@@ -1,6 +1,7 @@
 /*
- * Scripts that run in another thread or in a page, as text. So they need no file of the package, even after a user's
- * bundler has moved it. Each is an ordinary source file. A build replaces this module by one that contains the texts.
+ * Scripts that run in another thread or in a page, as text. So they need no file of the package,
+ * even after a user's bundler has moved it. Each is an ordinary source file. A build replaces this
+ * module by one that contains the texts.
  */
 import type * as Esbuild from 'esbuild';
 

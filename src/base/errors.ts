@@ -134,7 +134,8 @@ export class FaultlineError extends Error {
 }
 
 /**
- * Adds the label of a step to an error about a message of that step. Any other error is returned as it is.
+ * Adds the label of a step to an error about a message of that step. Any other error is returned as
+ * it is.
  *
  * @param codes - Those of the errors to change. Default: a wrong request, and a wrong address.
  */
@@ -173,14 +174,18 @@ export function unreachable(value: never): never {
   );
 }
 
-/** All keys that something declared may have, in any kind of it: the compiler asks for each. No error suggests an `internal` key. */
+/**
+ * All keys that something declared may have, in any kind of it: the compiler asks for each. No
+ * error suggests an `internal` key.
+ */
 export type Keys<Declared> = Readonly<
   Record<Declared extends unknown ? keyof Declared : never, true | 'internal'>
 >;
 
 /**
- * Checks that something declared has no key that nobody reads. Types are not checked when a spec is loaded or a test
- * runs: a fault with a slip of the pen in its name would never happen, and everything would hold.
+ * Checks that something declared has no key that nobody reads. Types are not checked when a spec is
+ * loaded or a test runs: a fault with a slip of the pen in its name would never happen, and
+ * everything would hold.
  *
  * @param where - What has the keys, as the subject of a sentence.
  * @throws FaultlineError `FL108`.

@@ -1,9 +1,13 @@
-// Wrappers of `Date` and other global functions. This module loads before the user's libraries, and without XState.
+// Wrappers of `Date` and other global functions. This module loads before the user's libraries, and
+// without XState.
 import { memoize } from './maps.ts';
 
 /** A source of the current time for `Date`. */
 export interface DateClock {
-  /** Whether it applies to the running code. If not, the clock that was set before it applies, or else the real one. */
+  /**
+   * Whether it applies to the running code. If not, the clock that was set before it applies, or
+   * else the real one.
+   */
   readonly isOn: () => boolean;
   /** What `Date.now()` gives. */
   readonly now: () => number;
@@ -25,16 +29,20 @@ interface Control {
 
 /** By the `Date` that it stands for, and by its own. */
 const standIns = new WeakMap<DateConstructor, StandIn>();
-/** Jest loads this module again for each test file. By this key, all copies find the same stand-in. */
+/**
+ * Jest loads this module again for each test file. By this key, all copies find the same stand-in.
+ */
 const standInKey = Symbol.for('faultline.dateStandIn');
 
 /**
  * Makes `Date` follow a clock. Returns a function that ends this. Calls may end in any order.
  *
- * Code tells a date by `value.constructor === Date`, or by a table whose key is `Date`. So the stand-in is also the
- * `constructor` of all dates, and nested calls share one stand-in. That property can't be a getter: Node would print dates as `{}`.
+ * Code tells a date by `value.constructor === Date`, or by a table whose key is `Date`. So the
+ * stand-in is also the `constructor` of all dates, and nested calls share one stand-in. That
+ * property can't be a getter: Node would print dates as `{}`.
  *
- * @param original - The `Date` to stand in for. The default skips a fake that shares the prototype of real dates.
+ * @param original - The `Date` to stand in for. The default skips a fake that shares the prototype
+ *   of real dates.
  */
 export function controlDate(
   clock: DateClock,
@@ -99,10 +107,11 @@ function wrapDate(original: DateConstructor): StandIn {
 type AnyFunction = (...given: never[]) => unknown;
 
 /**
- * Replaces a function of an object, such as `Math.random`. Returns a function that puts the previous function back,
- * unless other code, such as fake timers, has replaced it again since.
+ * Replaces a function of an object, such as `Math.random`. Returns a function that puts the
+ * previous function back, unless other code, such as fake timers, has replaced it again since.
  *
- * @param options - `isRequired`: whether a read-only property throws a TypeError. By default, it stays as it is.
+ * @param options - `isRequired`: whether a read-only property throws a TypeError. By default, it
+ *   stays as it is.
  */
 export function replaceFunction(
   holder: object,
@@ -132,12 +141,16 @@ interface Changes {
 
 const inspectKey = Symbol.for('nodejs.util.inspect.custom');
 
-/** Wraps a function. The wrapper prints like the original and shares its properties, such as `process.hrtime.bigint` or a spy. */
+/**
+ * Wraps a function. The wrapper prints like the original and shares its properties, such as
+ * `process.hrtime.bigint` or a spy.
+ */
 export function wrapInvisibly<Original extends AnyFunction>(
   original: Original,
   { apply, construct, get }: Changes,
 ): Original {
-  // Node 26 prints a proxy as `Proxy(…)`, unless its target says how to print it. So the target can't be the original.
+  // Node 26 prints a proxy as `Proxy(…)`, unless its target says how to print it. So the target
+  // can't be the original.
   const target = Function.prototype.bind.call(original, undefined) as Original;
   Object.defineProperty(target, inspectKey, { value: () => original, configurable: true });
   // A proxy may only report a property as non-configurable if its target has the same property.

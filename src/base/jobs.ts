@@ -1,6 +1,12 @@
-/** How a long computation offers its independent parts to other cores. Only the command line has a pool; the library runs them in turn. */
+/**
+ * How a long computation offers its independent parts to other cores. Only the command line has a
+ * pool; the library runs them in turn.
+ */
 
-/** Tells whether some work is no longer wanted. It is asked regularly, so a limit on time can be one. */
+/**
+ * Tells whether some work is no longer wanted. It is asked regularly, so a limit on time can be
+ * one.
+ */
 export interface Stop {
   readonly aborted: boolean;
 }
@@ -11,7 +17,10 @@ export interface Job<Task, Result, Sent = Result> {
   readonly name: string;
   /** Tells a worker what to do, as plain data. Without it, the job runs only in this process. */
   readonly task?: Task | undefined;
-  /** Runs it in this process, and returns undefined if it was stopped. Without it, the job runs only in a worker. */
+  /**
+   * Runs it in this process, and returns undefined if it was stopped. Without it, the job runs only
+   * in a worker.
+   */
   readonly here?: () => Promise<Result | undefined>;
   /** Makes the result from what a worker has sent. By default, that is the result. */
   readonly receive?: (sent: Sent) => Result;

@@ -11,7 +11,10 @@ export const ownExtension = isSource ? '.ts' : '.js';
 
 const ownFolderUrl = new URL('../', import.meta.url);
 
-/** The folder of the running code, with a final separator: `src` in the repository, `dist/src` in a package. */
+/**
+ * The folder of the running code, with a final separator: `src` in the repository, `dist/src` in a
+ * package.
+ */
 export const ownFolder = fileURLToPath(ownFolderUrl);
 
 /** The folder of the bundled specs' modules, with a final separator. */
@@ -58,6 +61,9 @@ export function modulePath(name: AddressedModule): string {
   return fileURLToPath(moduleUrl(name));
 }
 
-/** The modules between the user's code and the functions that it calls. The bundler keeps a file for each, which stack traces name. */
+/**
+ * The modules between the user's code and the functions that it calls. The bundler keeps a file for
+ * each, which stack traces name.
+ */
 export const watchingModules =
   /[\\/](?:protocol[\\/]without-clock|statechart[\\/]sandbox|load[\\/](?:interference|guard(?:ed-\w+)?))\.[jt]s$/;

@@ -13,11 +13,17 @@ export interface StackFrame {
   readonly isAsync: boolean;
 }
 
-/** A path may have spaces and parentheses, so it is recognized by its start: `file:`, `/`, `C:\` or `\\server`. */
+/**
+ * A path may have spaces and parentheses, so it is recognized by its start: `file:`, `/`, `C:\` or
+ * `\\server`.
+ */
 const frameLine =
   /^\s+at (async )?(?:.*? \()??((?:file:|\/|[A-Za-z]:[\\/]|\\\\).*):(\d+):(\d+)\)?$/gm;
 
-/** The frames of a stack trace that are in files, the innermost first. Those of Node itself are left out. */
+/**
+ * The frames of a stack trace that are in files, the innermost first. Those of Node itself are left
+ * out.
+ */
 export function stackFrames(stack = ''): readonly StackFrame[] {
   return [...stack.matchAll(frameLine)].map(([, awaits, place = '', line, column]) => ({
     file: place.startsWith('file:') ? fileURLToPath(place) : place,
@@ -27,7 +33,10 @@ export function stackFrames(stack = ''): readonly StackFrame[] {
   }));
 }
 
-/** The path from a folder to a file, with `/` on every system. Use it for links, and for whatever is saved or hashed. */
+/**
+ * The path from a folder to a file, with `/` on every system. Use it for links, and for whatever is
+ * saved or hashed.
+ */
 export function pathFrom(folder: string, file: string): string {
   return relative(folder, file).replaceAll(sep, '/');
 }
@@ -36,8 +45,8 @@ export function pathFrom(folder: string, file: string): string {
 const renamePausesMs = [10, 40, 150, 300, 500, 1000, 1000, 1000, 1000];
 
 /**
- * Renames a file or a folder. Windows refuses that while another program has it open, as virus scanners do with new
- * files. There, this function blocks and tries again.
+ * Renames a file or a folder. Windows refuses that while another program has it open, as virus
+ * scanners do with new files. There, this function blocks and tries again.
  */
 export function renameWhenFree(from: string, to: string): void {
   for (const pauseMs of process.platform === 'win32' ? renamePausesMs : []) {

@@ -37,7 +37,10 @@ export function drawFraction(order: number, hash: number): number {
   return (mixBits(hash ^ Math.imul(order, 0x9e37_79b1)) + 0.5) / 2 ** 32;
 }
 
-/** Draws an exponentially distributed wait for an action: each action has the minimum with a probability proportional to its weight. */
+/**
+ * Draws an exponentially distributed wait for an action: each action has the minimum with a
+ * probability proportional to its weight.
+ */
 export function drawWait(order: number, hash: number, weight: number): number {
   return -Math.log(drawFraction(order, hash)) / weight;
 }
@@ -51,7 +54,10 @@ export function hashText(text: string): number {
   return mixBits(hash);
 }
 
-/** Mixes a number so that every output bit depends on every input bit. Source: Appleby, MurmurHash3, 2011: `fmix32`. */
+/**
+ * Mixes a number so that every output bit depends on every input bit. Source: Appleby, MurmurHash3,
+ * 2011: `fmix32`.
+ */
 export function mixBits(number: number): number {
   let hash = number;
   hash = Math.imul(hash ^ (hash >>> 16), 0x85eb_ca6b);
@@ -59,7 +65,9 @@ export function mixBits(number: number): number {
   return (hash ^ (hash >>> 16)) >>> 0;
 }
 
-/** Mixes the bits of a number. Source: Chris Wellons, "Prospecting for hash functions": lowbias32. */
+/**
+ * Mixes the bits of a number. Source: Chris Wellons, "Prospecting for hash functions": lowbias32.
+ */
 export function randomInteger(value: number): number {
   let hash = value | 0;
   hash = Math.imul(hash ^ (hash >>> 16), 0x7feb352d);

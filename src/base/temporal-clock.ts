@@ -1,12 +1,17 @@
 // Loads before the user's libraries. It must import nothing that imports a package.
 
-/** A function of `Temporal.Now`, and what it returns at a time in milliseconds, given its arguments. */
+/**
+ * A function of `Temporal.Now`, and what it returns at a time in milliseconds, given its arguments.
+ */
 type TemporalClock = readonly [
   name: string,
   readAt: (timeMs: number, given: readonly unknown[]) => unknown,
 ];
 
-/** The functions of `Temporal.Now` that read the clock. They don't call `Date`. Empty if Node was built without `Temporal`. */
+/**
+ * The functions of `Temporal.Now` that read the clock. They don't call `Date`. Empty if Node was
+ * built without `Temporal`.
+ */
 export function listTemporalClocks(): readonly TemporalClock[] {
   if (typeof Temporal === 'undefined') return [];
   return [

@@ -1,5 +1,6 @@
 /**
- * Passes searches the functions that they need from other searches, since no search may import another one's folder.
+ * Passes searches the functions that they need from other searches, since no search may import
+ * another one's folder.
  */
 import type { AsyncCheckOptions, SearchAids } from '../searches/options.ts';
 import { Climb } from '../searches/climb/climb.ts';
@@ -14,8 +15,8 @@ export function withAids<Options extends AsyncCheckOptions>(
 }
 
 /**
- * The functions that the breadth-first searches need from other parts: symmetry, the climb, and the check of single
- * machines.
+ * The functions that the breadth-first searches need from other parts: symmetry, the climb, and the
+ * check of single machines.
  */
 export const aids: SearchAids = {
   reduceBySymmetry: symmetryReduction,

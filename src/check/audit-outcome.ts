@@ -1,6 +1,6 @@
 /**
- * The audit that follows a search. It runs the steps that the search has computed again, to find reasons why a pass may
- * mean little, such as a misspelled name or data that never changes.
+ * The audit that follows a search. It runs the steps that the search has computed again, to find
+ * reasons why a pass may mean little, such as a misspelled name or data that never changes.
  */
 import { auditSteps, type AuditDoubt } from '../engine/audit/audit.ts';
 import type { VariableFindings } from '../engine/audit/variable-audit.ts';
@@ -15,20 +15,22 @@ import type { CheckOutcome } from './result.ts';
 /** What the audits have found after a search. */
 export interface AuditedOutcome {
   /**
-   * The result for each property, with two findings added: names that the property reads but no state has, and data
-   * that it reads but that never changes.
+   * The result for each property, with two findings added: names that the property reads but no
+   * state has, and data that it reads but that never changes.
    */
   readonly properties: readonly PropertyResult[];
   readonly doubts: readonly Doubt[];
   /**
-   * The names of the side effects that the verdict assumes to be irrelevant: actions that the checker doesn't run, and
-   * writes to variables outside the charts.
+   * The names of the side effects that the verdict assumes to be irrelevant: actions that the
+   * checker doesn't run, and writes to variables outside the charts.
    */
   readonly assumed: readonly string[];
   readonly machine?: MachineFindings | undefined;
 }
 
-/** The fields of an outcome that the audit reads. The outcome of random walks has these fields, too. */
+/**
+ * The fields of an outcome that the audit reads. The outcome of random walks has these fields, too.
+ */
 type WatchedSearch = Pick<CheckOutcome, 'properties' | 'knownSteps' | 'assumed' | 'doubts'> &
   Partial<Pick<CheckOutcome, 'ending' | 'bound' | 'aging' | 'frontier' | 'constrainedStates'>> & {
     readonly isRandom?: boolean;
@@ -51,8 +53,8 @@ export function auditOutcome(
 }
 
 /**
- * Audits each property with the steps that its search has computed, and adds the findings about variables outside the
- * charts.
+ * Audits each property with the steps that its search has computed, and adds the findings about
+ * variables outside the charts.
  */
 export function auditKnownSteps(
   searched: WatchedSearch,

@@ -1,4 +1,7 @@
-/** Turns the options of a check into its model, and offers the plain search as the public class `CheckRun`. */
+/**
+ * Turns the options of a check into its model, and offers the plain search as the public class
+ * `CheckRun`.
+ */
 import { FaultlineError, requireKeys, requireKind, type Keys } from '../base/errors.ts';
 import { choiceKeys, modelOf, type Model } from '../protocol/model.ts';
 import { didYouMean } from '../protocol/nearest.ts';
@@ -17,7 +20,8 @@ import { withBudgets } from '../engine/system/sources.ts';
 /**
  * The model that the options of a check choose.
  *
- * @throws FaultlineError `FL1xx` for an invalid option, `FL403` for options that exclude each other.
+ * @throws FaultlineError `FL1xx` for an invalid option, `FL403` for options that exclude each
+ *   other.
  */
 export function modelToCheck(protocol: Protocol, options: AsyncCheckOptions): Model {
   requireKeys('What a check is given', options, checkOptionKeys);
@@ -58,9 +62,9 @@ export class CheckRun extends PlainRun {
   readonly #options: FindingOptions;
 
   /**
-   * @throws FaultlineError `FL303` or `FL305` for an invalid liveness property, `FL403` for a checkpoint of a search
-   *   that can't save one, `FL404` for processes that are not interchangeable, `FL406` for a checkpoint of another
-   *   model.
+   * @throws FaultlineError `FL303` or `FL305` for an invalid liveness property, `FL403` for a
+   *   checkpoint of a search that can't save one, `FL404` for processes that are not
+   *   interchangeable, `FL406` for a checkpoint of another model.
    */
   constructor(
     model: Model,

@@ -573,7 +573,9 @@ const chart = createMachine({
   states: { waiting: { after: { 3: 'done' } }, done: {} },
 });
 
-/** The verdict on whether a process that waits for three ticks eventually finishes, and the reason. */
+/**
+ * The verdict on whether a process that waits for three ticks eventually finishes, and the reason.
+ */
 function timeFairnessAsk(given: { time?: Time; faults?: Faults; fairness?: readonly Fairness[] }) {
   const { time, faults, fairness } = given;
   const protocol = defineProtocol({

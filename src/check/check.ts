@@ -1,6 +1,6 @@
 /**
- * The public functions `check` and `checkSync`. They read the options, choose the searches, and let `plan.ts` run the
- * check.
+ * The public functions `check` and `checkSync`. They read the options, choose the searches, and let
+ * `plan.ts` run the check.
  */
 import { FaultlineError } from '../base/errors.ts';
 import type { Model } from '../protocol/model.ts';
@@ -35,7 +35,8 @@ export function checkSync(protocol: Protocol, options: CheckOptions = {}): Check
 }
 
 /**
- * Like {@link checkSync}, but lets timers and other tasks run, reports progress and can be interrupted.
+ * Like {@link checkSync}, but lets timers and other tasks run, reports progress and can be
+ * interrupted.
  *
  * @returns The result. If `options.signal` interrupts the check, the result so far.
  */

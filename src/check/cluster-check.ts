@@ -17,10 +17,11 @@ import { withAids } from './aids.ts';
 import { withBudgets } from '../engine/system/sources.ts';
 
 /**
- * Checks a protocol together with other processes, which are given the same protocol and options. It decides the same
- * as `check`, except liveness properties. All processes return the same result.
+ * Checks a protocol together with other processes, which are given the same protocol and options.
+ * It decides the same as `check`, except liveness properties. All processes return the same result.
  *
- * A search that finds a violation finishes its level, so its counts can be higher than those of `check`.
+ * A search that finds a violation finishes its level, so its counts can be higher than those of
+ * `check`.
  *
  * @throws FaultlineError `FL407` if the processes can't work together, and whatever `check` throws.
  */
@@ -44,8 +45,8 @@ export async function searchTogether(model: Model, options: ClusterOptions): Pro
   if (horizon === undefined || outcome.ending === 'interrupted') return outcome;
   const isDeclared = model.time.horizon !== undefined;
   if (isDeclared && undismissedViolationsIn(ledgerOf(outcome)).length === 0) return outcome;
-  // The verdict depends on the time beyond the horizon, so further searches must cover it. Each process of the cluster
-  // runs these by itself, so that all reach the same verdict.
+  // The verdict depends on the time beyond the horizon, so further searches must cover it. Each
+  // process of the cluster runs these by itself, so that all reach the same verdict.
   return runSchedule(
     model,
     { ...options, onProgress: undefined, pause: undefined },

@@ -1,6 +1,6 @@
 /**
- * Decides the verdict of a whole check. `ledger.ts` judges each property, and this file combines those verdicts with
- * the way in which the search has ended and with the findings of the audit.
+ * Decides the verdict of a whole check. `ledger.ts` judges each property, and this file combines
+ * those verdicts with the way in which the search has ended and with the findings of the audit.
  */
 import type { SpecCoverage } from '../searches/exercised-parts.ts';
 import {
@@ -27,7 +27,8 @@ import type { CheckResult, CheckOutcome } from './result.ts';
 import type { Ledger, LedgerEntry } from '../searches/ledger-entry.ts';
 
 /**
- * Turns the outcome of any search into the result of the check. No other function makes a result or sets its verdict.
+ * Turns the outcome of any search into the result of the check. No other function makes a result or
+ * sets its verdict.
  */
 export function conclude(
   outcome: CheckOutcome,
@@ -74,8 +75,8 @@ export function conclude(
 }
 
 /**
- * The verdict of a check. If only bounds that the user hasn't declared keep it from passing, it is `unknown`, and offers
- * these bounds.
+ * The verdict of a check. If only bounds that the user hasn't declared keep it from passing, it is
+ * `unknown`, and offers these bounds.
  */
 function verdictAndOffer(
   outcome: CheckOutcome,
@@ -85,10 +86,11 @@ function verdictAndOffer(
   const properties = outcome.properties.map(withScopeAccepted);
   const verdict = verdictOf({ ...outcome, properties }, options);
   if (outcome.machine !== undefined || verdict === 'violated') return { verdict };
-  // The states that a check has left unvisited could still show an error in a chart, or that the search has merged
-  // states that differ.
+  // The states that a check has left unvisited could still show an error in a chart, or that the
+  // search has merged states that differ.
   if (isCutShort(outcome.ending)) return { verdict: 'unknown' };
-  // A witness decides its property, but says nothing about errors in the runs that a bound has cut off.
+  // A witness decides its property, but says nothing about errors in the runs that a bound has cut
+  // off.
   const isCut = outcome.isBounded && (outcome.aging === undefined || outcome.bound !== undefined);
   const hasOnlyRuns = isCut && properties.every(({ trace }) => trace !== undefined);
   if (verdict === 'unknown' || (verdict === 'holds' && !hasOnlyRuns)) return { verdict };
@@ -103,7 +105,10 @@ function verdictAndOffer(
   return { verdict: 'unknown', ...(offer && { offer }) };
 }
 
-/** The runs in which the charts have no error. Without a horizon or a bound, a model with clocks was searched by aging. */
+/**
+ * The runs in which the charts have no error. Without a horizon or a bound, a model with clocks was
+ * searched by aging.
+ */
 function scopeOfCharts(outcome: CheckOutcome): Scope {
   const { aging, bound, model } = outcome;
   const scope = scopeOfSearch(outcome);
@@ -111,15 +116,17 @@ function scopeOfCharts(outcome: CheckOutcome): Scope {
   return { ...scope, grid: { tickMs: model.time.tick ?? 1, sampledAfterMs: aging.exactAgeMs } };
 }
 
-/** The result of a property, if the user accepted the bounds within which it has no counterexample. */
+/**
+ * The result of a property, if the user accepted the bounds within which it has no counterexample.
+ */
 function withScopeAccepted(result: PropertyResult): PropertyResult {
   const isCovered = result.verdict === 'unknown' && result.scope !== undefined;
   return isCovered ? { ...result, verdict: 'holds in bounds' } : result;
 }
 
 /**
- * The verdicts of an outcome without its audits and its coverage, for `mutate`. That command compares models within the
- * same bounds, so it accepts those that Faultline has chosen.
+ * The verdicts of an outcome without its audits and its coverage, for `mutate`. That command
+ * compares models within the same bounds, so it accepts those that Faultline has chosen.
  */
 export function verdictsOf(
   outcome: CheckOutcome,
@@ -131,7 +138,10 @@ export function verdictsOf(
   return { ...result, verdict, properties: result.properties.map(withScopeAccepted), isBounded };
 }
 
-/** Adds the getter `coverage`. It is a separate function, so that the getter's closure keeps nothing else in memory. */
+/**
+ * Adds the getter `coverage`. It is a separate function, so that the getter's closure keeps nothing
+ * else in memory.
+ */
 function withCoverage(
   fields: Omit<CheckResult, 'coverage'>,
   measure: () => SpecCoverage,
@@ -149,8 +159,9 @@ function hasMoreFaults({ faultLevels }: CheckOutcome): boolean {
 }
 
 /**
- * The ledger entries of a search's outcome. If the monitor of a `linearizable` property has skipped histories that were
- * too hard to decide, the entry that would let the property pass becomes `undecided`.
+ * The ledger entries of a search's outcome. If the monitor of a `linearizable` property has skipped
+ * histories that were too hard to decide, the entry that would let the property pass becomes
+ * `undecided`.
  */
 function withoutSkipped(outcome: CheckOutcome): Ledger {
   return ledgerOf(outcome).map((entry): LedgerEntry => {
@@ -161,8 +172,8 @@ function withoutSkipped(outcome: CheckOutcome): Ledger {
 }
 
 /**
- * Weakens a property's result, because it was only checked with at most `faults` faults. With more, a property that
- * holds could be violated, and an unreached goal could be reached.
+ * Weakens a property's result, because it was only checked with at most `faults` faults. With more,
+ * a property that holds could be violated, and an unreached goal could be reached.
  */
 function withFewFaults({ scope, ...result }: PropertyResult, faults: number): PropertyResult {
   if (result.trace !== undefined) return result;
@@ -176,7 +187,8 @@ function verdictOf(outcome: CheckOutcome, { ignored }: FindingOptions): Verdict 
   const ofProperties = hasMoreFaults(outcome)
     ? verdictOnProperties({
         model,
-        // Leave out the `reachable` properties: a goal without a witness may just need more faults than were allowed.
+        // Leave out the `reachable` properties: a goal without a witness may just need more faults
+        // than were allowed.
         properties: properties.filter(({ kind }) => !showsWitness(kind)),
         isExplored: isExplored && ending === 'complete',
         isBounded: true,
@@ -193,19 +205,21 @@ function verdictOf(outcome: CheckOutcome, { ignored }: FindingOptions): Verdict 
 }
 
 /**
- * Whether the property that the model's mutation should violate isn't checked, because it doesn't apply under the
- * chosen faults.
+ * Whether the property that the model's mutation should violate isn't checked, because it doesn't
+ * apply under the chosen faults.
  */
 function skipsMutation({ protocol, mutation = '', ruledOut = [] }: CheckOutcome['model']): boolean {
   return ruledOut.some(({ name }) => name === protocol.mutations[mutation]?.violates);
 }
 
 /**
- * The worst verdict of all properties. A violation that the protocol declares as a known weakness is ignored. The
- * violation that a mutation causes does count, because the broken protocol is the one that was checked.
+ * The worst verdict of all properties. A violation that the protocol declares as a known weakness
+ * is ignored. The violation that a mutation causes does count, because the broken protocol is the
+ * one that was checked.
  *
- * A search that hasn't explored the model may have missed an error in a chart, so its verdict is `unknown` at best. If
- * no property is left to judge, the verdict only says that the charts have no such errors.
+ * A search that hasn't explored the model may have missed an error in a chart, so its verdict is
+ * `unknown` at best. If no property is left to judge, the verdict only says that the charts have no
+ * such errors.
  */
 export function verdictOnProperties({
   model,
@@ -224,8 +238,8 @@ export function verdictOnProperties({
 }
 
 /**
- * The verdict on a single machine. Its check is a test: if it finds nothing without a proof, as when it ends at
- * `statesMax`, the verdict is `no violation found`.
+ * The verdict on a single machine. Its check is a test: if it finds nothing without a proof, as
+ * when it ends at `statesMax`, the verdict is `no violation found`.
  */
 function verdictOnMachine(
   outcome: CheckOutcome,
@@ -251,7 +265,9 @@ function asTested(result: PropertyResult, outcome: CheckOutcome): PropertyResult
   return isPassed && !isProved ? { ...result, verdict: 'no violation found' } : result;
 }
 
-/** Whether the check of a single machine has ended early, or has only tried examples of some values. */
+/**
+ * Whether the check of a single machine has ended early, or has only tried examples of some values.
+ */
 function isSampled({ model, ending }: CheckOutcome): boolean {
   const { assumed, guessedTypes } = model.protocol.machine!;
   const { events = [], input, actors = {} } = assumed;

@@ -1,6 +1,6 @@
 /**
- * The bounds that the user has declared, in the protocol or by options. A property without a proof passes only if a
- * search has covered all runs within these bounds. See ADR 43.
+ * The bounds that the user has declared, in the protocol or by options. A property without a proof
+ * passes only if a search has covered all runs within these bounds. See ADR 43.
  */
 import { FaultlineError } from '../base/errors.ts';
 import type { Scope } from '../engine/verdict/verdict.ts';
@@ -10,13 +10,16 @@ import { eventsMaxOf } from '../searches/modes.ts';
 import type { AsyncCheckOptions } from '../searches/options.ts';
 
 /**
- * Adds the bounds of the protocol to the options. An option replaces the protocol's bound of the same name.
+ * Adds the bounds of the protocol to the options. An option replaces the protocol's bound of the
+ * same name.
  *
- * @throws FaultlineError `FL108` for an invalid number, `FL403` for an option that excludes a bound.
+ * @throws FaultlineError `FL108` for an invalid number, `FL403` for an option that excludes a
+ *   bound.
  */
 export function withDeclaredBounds(model: Model, given: AsyncCheckOptions): AsyncCheckOptions {
   const own = model.protocol.boundsFor?.(model.parameters) ?? {};
-  // `eventsMax` and `depthMax` exclude each other, so either option replaces both bounds of the protocol.
+  // `eventsMax` and `depthMax` exclude each other, so either option replaces both bounds of the
+  // protocol.
   const depthMax = given.depthMax ?? (given.eventsMax === undefined ? own.depthMax : undefined);
   const copiesMax = given.copiesMax ?? own.copiesMax;
   const sampledAfterMs = given.sampledAfterMs ?? own.sampledAfterMs;
@@ -63,8 +66,9 @@ export function declaredScope(
 }
 
 /**
- * Whether every limit of a scope is one that the user has declared. A shorter tick than the declared one doesn't count:
- * a trap may exist with the declared tick, and not with the shorter one.
+ * Whether every limit of a scope is one that the user has declared. A shorter tick than the
+ * declared one doesn't count: a trap may exist with the declared tick, and not with the shorter
+ * one.
  */
 export function isDeclared(scope: Scope, declared: Scope): boolean {
   const { grid } = scope;

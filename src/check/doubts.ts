@@ -1,6 +1,6 @@
 /**
- * Collects the warnings that go with a verdict, such as "holds, but the premise is never true". A doubt never changes
- * the verdict. `docs/reference/verdicts.md` describes the kinds.
+ * Collects the warnings that go with a verdict, such as "holds, but the premise is never true". A
+ * doubt never changes the verdict. `docs/reference/verdicts.md` describes the kinds.
  */
 import type { AuditDoubt } from '../engine/audit/audit.ts';
 import type { Wait } from '../engine/system/time/clock-reads.ts';
@@ -16,12 +16,13 @@ import type { WalkResult } from './run-walks.ts';
 import type { CheckResult } from './result.ts';
 
 /**
- * A reason to trust a verdict less than it sounds. The command line, the library and the lab all get these records, and
- * the code in `report/` turns them into sentences.
+ * A reason to trust a verdict less than it sounds. The command line, the library and the lab all
+ * get these records, and the code in `report/` turns them into sentences.
  */
 export type Doubt =
   | AuditDoubt
-  // The next kinds of doubts say that the check could hardly have failed, as when a premise is never true.
+  // The next kinds of doubts say that the check could hardly have failed, as when a premise is
+  // never true.
   | {
       readonly kind: 'false premise';
       readonly property: string;
@@ -32,12 +33,14 @@ export type Doubt =
   | { readonly kind: 'no step' }
   | { readonly kind: 'missed violation' | 'no end state'; readonly properties: readonly string[] }
   | { readonly kind: 'uncaught mutation'; readonly property: string }
-  // The next kinds of doubts name something that the verdict assumes, such as that an action has no effect.
+  // The next kinds of doubts name something that the verdict assumes, such as that an action has no
+  // effect.
   | { readonly kind: 'assumed'; readonly names: readonly string[] }
   | { readonly kind: 'uncompared'; readonly made: number; readonly needed: number }
   | { readonly kind: 'unseen variables'; readonly names: readonly string[] }
   | { readonly kind: 'unsteady file'; readonly file: string }
-  // The next kinds of doubts say that the horizon or the ticks hide some behaviors. `what` names a timer or a value.
+  // The next kinds of doubts say that the horizon or the ticks hide some behaviors. `what` names a
+  // timer or a value.
   | {
       readonly kind: 'endless wait';
       readonly what: string;
@@ -47,16 +50,20 @@ export type Doubt =
     }
   | { readonly kind: 'real date'; readonly what: string }
   | { readonly kind: 'between ticks'; readonly what: string; readonly tickMs: number }
-  /** The counterexample only exists with ticks of `finerMs`, which are shorter than the model's `tickMs`. */
+  /**
+   * The counterexample only exists with ticks of `finerMs`, which are shorter than the model's
+   * `tickMs`.
+   */
   | { readonly kind: 'finer grid'; readonly tickMs: number; readonly finerMs: number }
   /** One search has proved these properties, but another has found a run that refutes the proof. */
   | { readonly kind: 'wrong proof'; readonly properties: readonly string[] }
   /**
-   * The model's delays have too many ticks for a search in ticks, and the zone search gave up. `why` is its reason, as
-   * a clause.
+   * The model's delays have too many ticks for a search in ticks, and the zone search gave up.
+   * `why` is its reason, as a clause.
    */
   | { readonly kind: 'undecided'; readonly why: string; readonly hindrance: Hindrance | undefined }
-  // The next kinds of doubts say that the search has left out some behaviors, such as those beyond a bound.
+  // The next kinds of doubts say that the search has left out some behaviors, such as those beyond
+  // a bound.
   | { readonly kind: 'beyond bound' | 'unused budgets'; readonly names: readonly string[] }
   | { readonly kind: 'cut off'; readonly properties: readonly string[] }
   | {
@@ -67,7 +74,8 @@ export type Doubt =
     }
   | { readonly kind: 'unfailing'; readonly names: readonly string[] }
   | SearchDoubt
-  // The next kinds of doubts are about the check of a single machine, which limits its states and guesses its inputs.
+  // The next kinds of doubts are about the check of a single machine, which limits its states and
+  // guesses its inputs.
   | { readonly kind: 'first states'; readonly states: number }
   | { readonly kind: 'constant sources' | 'guessed events'; readonly names: readonly string[] }
   // The next kinds of doubts say that random walks have left something untried or undecided.
@@ -83,7 +91,10 @@ export type Doubt =
     }
   | { readonly kind: 'unjudgeable'; readonly property: string; readonly why: string };
 
-/** All doubts about the verdict of a check: those of the audits, and those that follow from the result. */
+/**
+ * All doubts about the verdict of a check: those of the audits, and those that follow from the
+ * result.
+ */
 export function doubtsAbout(result: CheckResult): readonly Doubt[] {
   const { made, needed } = result.merging;
   return [
@@ -98,7 +109,10 @@ export function doubtsAbout(result: CheckResult): readonly Doubt[] {
   ];
 }
 
-/** The doubts that belong beside a counterexample. Unlike {@link doubtsAbout}, this never needs the coverage. */
+/**
+ * The doubts that belong beside a counterexample. Unlike {@link doubtsAbout}, this never needs the
+ * coverage.
+ */
 export function doubtsAboutViolation(result: CheckResult): readonly Doubt[] {
   const { audited = [] } = result;
   return [
@@ -145,7 +159,10 @@ export function doubtsAboutWalks(result: WalkResult): readonly Doubt[] {
 /** The kinds of doubts that have a given field, such as `names`. */
 type KindWith<Field> = Extract<Doubt, Field>['kind'];
 
-/** A list with one doubt that names the given properties. The list is empty if there are no properties. */
+/**
+ * A list with one doubt that names the given properties. The list is empty if there are no
+ * properties.
+ */
 function about(
   kind: KindWith<{ properties: unknown }>,
   properties: readonly PropertyResult[],
@@ -194,8 +211,8 @@ function noProperties({ model }: Pick<CheckResult, 'model'>): Doubt {
 }
 
 /**
- * The doubts about a check that had nothing to find: for example, no properties, no possible step, or no end state to
- * test.
+ * The doubts about a check that had nothing to find: for example, no properties, no possible step,
+ * or no end state to test.
  */
 function emptiness(result: CheckResult): readonly Doubt[] {
   const { model, properties, endStates, isExplored, distinctStates, generatedStates } = result;
@@ -217,8 +234,8 @@ function emptiness(result: CheckResult): readonly Doubt[] {
 function ofMachine({ model, ending, distinctStates }: CheckResult): readonly Doubt[] {
   const { guessedTypes } = model.protocol.machine!;
   return [
-    // A single machine that reaches `statesMax` can still pass, so a doubt says that only its first states
-    // were visited.
+    // A single machine that reaches `statesMax` can still pass, so a doubt says that only its first
+    // states were visited.
     ...(ending === 'statesMax' ? [{ kind: 'first states', states: distinctStates } as const] : []),
     ...listing('constant sources', fixedSourcesOf(model)),
     ...listing('guessed events', guessedTypes),
@@ -246,12 +263,12 @@ export function ofTime({
   const { longest, between, realDate } = waits ?? {};
   const ofDate: Doubt[] =
     realDate === undefined ? [] : [{ kind: 'real date', what: realDate.what }];
-  // After a violation, only the doubt about a real date matters: mixing that date with the model's clock may be the
-  // cause.
+  // After a violation, only the doubt about a real date matters: mixing that date with the model's
+  // clock may be the cause.
   if (verdict === 'violated') return ofDate;
   const doubts = [...ofDate];
-  // Warn if the longest delay outlasts the horizon. If aging was tried, the schedule adds that doubt itself, from the
-  // delays that all its searches have met.
+  // Warn if the longest delay outlasts the horizon. If aging was tried, the schedule adds that
+  // doubt itself, from the delays that all its searches have met.
   if (aging === undefined && longest !== undefined && longest.ticks >= horizon)
     doubts.unshift(endlessWait(model, longest));
   if (between !== undefined && verdict !== 'holds')

@@ -1,6 +1,6 @@
 /**
- * The last stage of a check: computes the explained traces, the doubts and the coverage that a report shows. So the
- * code in `report/` only formats data, and never runs the model.
+ * The last stage of a check: computes the explained traces, the doubts and the coverage that a
+ * report shows. So the code in `report/` only formats data, and never runs the model.
  */
 import { partKey, type CoverageItem } from '../searches/coverage-log.ts';
 import { isCoverageCostly, partsOnTrace, type SpecCoverage } from '../searches/exercised-parts.ts';
@@ -19,44 +19,58 @@ import { withoutTurnedOff, type UnexplainedParts } from './unexplained-parts.ts'
 import type { WalkedProperty, WalkResult } from './run-walks.ts';
 import type { CheckResult } from './result.ts';
 
-/** What a caller will show of a result. Each part takes time to compute, and some as long as the search. */
+/**
+ * What a caller will show of a result. Each part takes time to compute, and some as long as the
+ * search.
+ */
 export interface Shown {
   /**
-   * Which traces the caller shows: the `worst` violation or all `violations` as text, or all traces as `files`. By
-   * default, none.
+   * Which traces the caller shows: the `worst` violation or all `violations` as text, or all traces
+   * as `files`. By default, none.
    */
   readonly traces?: 'worst' | 'violations' | 'files';
   /**
-   * How much coverage the caller shows: `all` of it, the `unexercised` parts, or only the `unexplained` ones, which
-   * other parameters wouldn't exercise either. By default, none.
+   * How much coverage the caller shows: `all` of it, the `unexercised` parts, or only the
+   * `unexplained` ones, which other parameters wouldn't exercise either. By default, none.
    */
   readonly coverage?: 'all' | 'unexercised' | 'unexplained';
 }
 
-/** A result with everything that a report needs. It is plain data: reading it never runs the model. */
+/**
+ * A result with everything that a report needs. It is plain data: reading it never runs the model.
+ */
 export interface ExplainedCheck extends Omit<CheckResult, 'coverage' | 'audited'> {
   readonly properties: readonly Explained<PropertyResult>[];
-  /** The result of the violated property that a summary shows first. Undefined if no property is violated. */
+  /**
+   * The result of the violated property that a summary shows first. Undefined if no property is
+   * violated.
+   */
   readonly worst: Explained<PropertyResult> | undefined;
   readonly doubts: readonly Doubt[];
   /**
-   * Which parts of the spec the check has exercised. Null if the caller doesn't show this, or if it would take too long
-   * to compute.
+   * Which parts of the spec the check has exercised. Null if the caller doesn't show this, or if it
+   * would take too long to compute.
    */
   readonly coverage: SpecCoverage | null;
   /**
-   * The unexercised parts that a report lists. It omits those that follow from others, such as the transitions of a
-   * state that is never entered.
+   * The unexercised parts that a report lists. It omits those that follow from others, such as the
+   * transitions of a state that is never entered.
    */
   readonly unexercised: readonly CoverageItem[];
   /**
-   * The unexercised parts of the charts that other parameters wouldn't exercise either. Only set after a complete
-   * search.
+   * The unexercised parts of the charts that other parameters wouldn't exercise either. Only set
+   * after a complete search.
    */
   readonly unexplained?: UnexplainedParts | undefined;
-  /** Whether the counts of states come from a search in whole ticks that misses some moments in time. */
+  /**
+   * Whether the counts of states come from a search in whole ticks that misses some moments in
+   * time.
+   */
   readonly skipsMoments: boolean;
-  /** Whether the search of a single machine never left the initial state, although more may be possible. */
+  /**
+   * Whether the search of a single machine never left the initial state, although more may be
+   * possible.
+   */
   readonly isUntried: boolean;
 }
 
@@ -82,10 +96,11 @@ export function explainCheck(result: CheckResult, shown: Shown): ExplainedCheck 
   const coverage = isWanted && !isCoverageCostly(result) ? result.coverage : null;
   const unexercised =
     coverage === null || result.ending === 'stopped' ? [] : unexercisedParts(result, coverage);
-  // Unexercised observations and premises are left out here, because the verdict already names them.
+  // Unexercised observations and premises are left out here, because the verdict already names
+  // them.
   const inCharts = unexercised.filter(({ kind }) => kind !== 'observation' && kind !== 'premise');
-  // Searches with other parameters are skipped after an interrupt, even if the check has explored all states within a
-  // budget: there is no time for them.
+  // Searches with other parameters are skipped after an interrupt, even if the check has explored
+  // all states within a budget: there is no time for them.
   const isCompared =
     shown.coverage === 'unexplained' && result.isExplored && result.ending !== 'interrupted';
   return {
@@ -139,10 +154,11 @@ function unexercisedParts(result: CheckResult, { items }: SpecCoverage): readonl
   const never = items.filter(
     (item) => !item.exercised && !beyond.some((parts) => parts.has(partKey(item))),
   );
-  // A `reachable` property's condition isn't listed as unexercised, because its verdict already says that it is never
-  // true.
+  // A `reachable` property's condition isn't listed as unexercised, because its verdict already
+  // says that it is never true.
   const told = properties.filter(({ kind }) => showsWitness(kind));
-  // The parts of a ready-made server aren't listed: few protocols use all of them, and its chart isn't the user's.
+  // The parts of a ready-made server aren't listed: few protocols use all of them, and its chart
+  // isn't the user's.
   const servers = model.processes.flatMap(({ role, server }) => (server ? role : []));
   return never
     .filter(({ role }) => role === null || !servers.includes(role))
@@ -151,7 +167,8 @@ function unexercisedParts(result: CheckResult, { items }: SpecCoverage): readonl
 }
 
 /**
- * Whether a part is unexercised only because another part is, such as a transition of a state that is never entered.
+ * Whether a part is unexercised only because another part is, such as a transition of a state that
+ * is never entered.
  */
 function follows({ kind, role, name }: CoverageItem, never: readonly CoverageItem[]): boolean {
   return never.some((other) => {

@@ -1,5 +1,6 @@
 /**
- * Finds out how many faults a protocol survives, by repeating a check with a rising limit on faults (`--faults-up-to`).
+ * Finds out how many faults a protocol survives, by repeating a check with a rising limit on faults
+ * (`--faults-up-to`).
  */
 import { allFaultKinds, budgetOf, limitOf } from '../protocol/faults.ts';
 import { declaredOf, type Model } from '../protocol/model.ts';
@@ -25,8 +26,9 @@ export interface FaultLevels {
   /** The maximum number of faults that the model allows. Infinity if one kind is unbounded. */
   readonly faultsPossible: number;
   /**
-   * `violated` if the check with the most faults has an unexpected violation, and `unknown` if it is undecided.
-   * Otherwise `holds`, or `holds in bounds` if more faults are possible or something else is bounded.
+   * `violated` if the check with the most faults has an unexpected violation, and `unknown` if it
+   * is undecided. Otherwise `holds`, or `holds in bounds` if more faults are possible or something
+   * else is bounded.
    */
   readonly verdict: Verdict;
   /** Present if the verdict is `unknown` only because Faultline has chosen a bound. */
@@ -34,11 +36,14 @@ export interface FaultLevels {
   /** The model that was checked with the highest limit on faults. */
   readonly model: Model;
   /**
-   * The result of each property at the last limit on faults. If more faults are possible, it is at best
-   * `holds in bounds`.
+   * The result of each property at the last limit on faults. If more faults are possible, it is at
+   * best `holds in bounds`.
    */
   readonly properties: readonly PropertyResult[];
-  /** The full result of the check with the highest limit on faults, from which a report takes its doubts. @hidden */
+  /**
+   * The full result of the check with the highest limit on faults, from which a report takes its
+   * doubts. @hidden
+   */
   readonly last?: CheckResult;
 }
 
@@ -51,12 +56,12 @@ export interface FaultLevelOptions extends AsyncCheckOptions {
 }
 
 /**
- * Checks a protocol without faults, then with at most one, then with at most two, and so on. It stops at the
- * first number of faults that violates a property other than a known weakness, so you learn how few faults break the
- * protocol. It also stops if a search is incomplete.
+ * Checks a protocol without faults, then with at most one, then with at most two, and so on. It
+ * stops at the first number of faults that violates a property other than a known weakness, so you
+ * learn how few faults break the protocol. It also stops if a search is incomplete.
  *
- * The number limits the sum of all faults. Each kind also keeps its own budget. Repairs, such as a restart,
- * don't count.
+ * The number limits the sum of all faults. Each kind also keeps its own budget. Repairs, such as a
+ * restart, don't count.
  *
  * @param protocol - Made by `defineProtocol`.
  * @param options - The options of `check`, and the maximum number of faults.
@@ -80,14 +85,16 @@ export async function checkFaultLevels(
 }
 
 /**
- * The search of {@link checkFaultLevels}. It returns the outcome for the highest limit on faults that it has checked.
+ * The search of {@link checkFaultLevels}. It returns the outcome for the highest limit on faults
+ * that it has checked.
  */
 export async function searchByLevels(
   model: Model,
   options: FaultLevelOptions,
 ): Promise<CheckOutcome> {
   const { faultsMax, onLevel, ...asked } = options;
-  // The automatic choice of searches is turned off, so that each level reports the counts of the plain search.
+  // The automatic choice of searches is turned off, so that each level reports the counts of the
+  // plain search.
   const search = asked.search === 'auto' ? undefined : asked.search;
   const faultsPossible = possibleIn(model);
   const earlier: FaultLevel[] = [];
@@ -124,7 +131,10 @@ export function explainLevels({ last, ...levels }: FaultLevels, shown: Shown): E
   };
 }
 
-/** Builds the result for all limits on faults from the last check, which carries the summaries of the earlier ones. */
+/**
+ * Builds the result for all limits on faults from the last check, which carries the summaries of
+ * the earlier ones.
+ */
 export function levelsUpTo(last: Omit<CheckResult, 'coverage'>): FaultLevels {
   const { verdict, offer, model, properties } = last;
   const { earlier, faultsPossible } = last.faultLevels!;

@@ -1,4 +1,7 @@
-/** Validates and prepares the options that a program passes to `check`, as `faultline check` does with its flags. */
+/**
+ * Validates and prepares the options that a program passes to `check`, as `faultline check` does
+ * with its flags.
+ */
 import { searchWorkers } from '../searches/plain/parallel-rounds.ts';
 import { FaultlineError, requireKind } from '../base/errors.ts';
 import { durationMsOf } from './durations.ts';
@@ -6,8 +9,8 @@ import type { AsyncCheckOptions } from '../searches/options.ts';
 import type { SliceOptions } from '../searches/slices.ts';
 
 /**
- * The parts of Node's `process` that this file uses. They are declared and not imported, so that the file also loads in
- * a browser.
+ * The parts of Node's `process` that this file uses. They are declared and not imported, so that
+ * the file also loads in a browser.
  */
 declare const process: {
   uptime(): number;
@@ -19,7 +22,10 @@ declare const performance: { now(): number };
 declare function setTimeout(callback: () => void): unknown;
 
 const isNode = typeof process === 'object' && 'getBuiltinModule' in process;
-/** The time in milliseconds. In Node, it comes from `process.uptime`, which a test's fake timers don't replace. */
+/**
+ * The time in milliseconds. In Node, it comes from `process.uptime`, which a test's fake timers
+ * don't replace.
+ */
 const nowMs = () => (isNode ? 1000 * process.uptime() : performance.now());
 const nextTask = () =>
   isNode
@@ -27,13 +33,14 @@ const nextTask = () =>
     : new Promise<void>((resolve) => void setTimeout(resolve));
 
 /**
- * How often a check pauses to let timers and other tasks run: `usual` between two slices, and `inSlice` within a slow
- * slice if the caller has passed an abort signal.
+ * How often a check pauses to let timers and other tasks run: `usual` between two slices, and
+ * `inSlice` within a slow slice if the caller has passed an abort signal.
  */
 const pauseEveryMs = { usual: 20, inSlice: 250 };
 
 /**
- * Validates the options of a check. It turns a number of `workers` into threads, and starts the clock for `timeMax`.
+ * Validates the options of a check. It turns a number of `workers` into threads, and starts the
+ * clock for `timeMax`.
  *
  * @throws FaultlineError `FL108` for a wrong value.
  */
@@ -64,8 +71,9 @@ function valueText(value: unknown): string {
 }
 
 /**
- * Adds a `pause` function to the options, so that timers can run during the check. It calls the caller's own `pause`,
- * if there is one. With an abort signal, the check also pauses within slow slices.
+ * Adds a `pause` function to the options, so that timers can run during the check. It calls the
+ * caller's own `pause`, if there is one. With an abort signal, the check also pauses within slow
+ * slices.
  */
 export function withPauses<Options extends Omit<SliceOptions<never>, 'onProgress'>>(
   options: Options,
@@ -94,7 +102,10 @@ function timeLimit(maxMs: number, { isPauseDue, timeUsed }: AsyncCheckOptions): 
   };
 }
 
-/** The threads for the option `workers`: at most one per core, since more would only wait for each other. */
+/**
+ * The threads for the option `workers`: at most one per core, since more would only wait for each
+ * other.
+ */
 function threadsFor(count: number | 'auto'): AsyncCheckOptions['workers'] {
   if (!isNode || count === 1) return undefined;
   const cores = process.getBuiltinModule('node:os').availableParallelism();
@@ -105,8 +116,8 @@ function threadsFor(count: number | 'auto'): AsyncCheckOptions['workers'] {
 type Form = readonly [isValid: (value: unknown) => boolean, form: string];
 
 /**
- * The valid values of a numeric option: 0 or more. A text such as `'100'`, as from an environment variable, is valid,
- * too.
+ * The valid values of a numeric option: 0 or more. A text such as `'100'`, as from an environment
+ * variable, is valid, too.
  */
 function amountOf(unit: string): Form {
   const isAmount = (value: unknown) =>
@@ -121,7 +132,10 @@ function oneOf(...choices: readonly unknown[]): Form {
 
 const onOrOff = oneOf(true, false);
 
-/** For each option that no other part of a check validates: a test of its value, and the valid values in words. */
+/**
+ * For each option that no other part of a check validates: a test of its value, and the valid
+ * values in words.
+ */
 const forms = {
   statesMax: amountOf('states'),
   depthMax: amountOf('states on a path'),

@@ -1,7 +1,7 @@
 /**
- * How a check or a walk goes on after a `linearizable` monitor has reached its limit. The monitor's error ends the
- * first search. A second search skips the histories that are too hard to decide, so it still finds violations and
- * decides the other properties.
+ * How a check or a walk goes on after a `linearizable` monitor has reached its limit. The monitor's
+ * error ends the first search. A second search skips the histories that are too hard to decide, so
+ * it still finds violations and decides the other properties.
  */
 import type { PropertyResult } from '../engine/verdict/verdict.ts';
 import { FaultlineError } from '../base/errors.ts';
@@ -10,7 +10,8 @@ import type { Model } from '../protocol/model.ts';
 import { monitorRules } from '../protocol/observer.ts';
 
 /**
- * The model for a second search, in which the `linearizable` monitors skip the histories that are too hard to decide.
+ * The model for a second search, in which the `linearizable` monitors skip the histories that are
+ * too hard to decide.
  *
  * @param error - What the first search has thrown.
  * @throws The same error, unless it is the limit of a monitor whose property the model has.
@@ -49,7 +50,8 @@ export function skippingHardHistories(model: Model, error: unknown): Model {
 }
 
 /**
- * Why the monitor with this name can't show that its property holds. Undefined unless the monitor skips hard histories.
+ * Why the monitor with this name can't show that its property holds. Undefined unless the monitor
+ * skips hard histories.
  */
 export function whySkipping({ monitors }: Model, name: string): string | undefined {
   const chart = monitors.find(({ id }) => id === name)?.chart;
@@ -57,7 +59,10 @@ export function whySkipping({ monitors }: Model, name: string): string | undefin
   return rules?.kind === 'history' ? rules.whyUnknown : undefined;
 }
 
-/** Makes the result for a property `unknown` if its monitor skips hard histories and has found no violation. */
+/**
+ * Makes the result for a property `unknown` if its monitor skips hard histories and has found no
+ * violation.
+ */
 export function unlessSkipping<Result extends PropertyResult>(
   model: Model,
   result: Result,

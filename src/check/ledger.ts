@@ -1,7 +1,8 @@
 /**
- * Decides the verdict on each property. Searches never set a verdict: they append entries to the ledger, such as a
- * counterexample or a scope without one, and {@link judge} derives the verdict from all entries. A property passes only
- * with a proof, or within the bounds that the user has declared. See ADR 37 and 43.
+ * Decides the verdict on each property. Searches never set a verdict: they append entries to the
+ * ledger, such as a counterexample or a scope without one, and {@link judge} derives the verdict
+ * from all entries. A property passes only with a proof, or within the bounds that the user has
+ * declared. See ADR 37 and 43.
  */
 import type { Trace } from '../engine/verdict/trace.ts';
 import { expectedOf, type PropertyResult, type Scope } from '../engine/verdict/verdict.ts';
@@ -29,10 +30,12 @@ interface Judgment {
  * Derives the verdict on a property. The first rule that applies decides:
  *
  * 1. A counterexample or a witness decides the property.
- * 2. So does a search that has covered all runs and found none. Within the user's budgets, it holds in bounds.
+ * 2. So does a search that has covered all runs and found none. Within the user's budgets, it holds
+ *    in bounds.
  * 3. A suspicion, or a search that was stopped early, leaves the property unknown.
  * 4. It holds in bounds if a search has found no counterexample within the user's bounds.
- * 5. Otherwise it is unknown. If a search has found none within other bounds, that is the entry, and the check offers them.
+ * 5. Otherwise it is unknown. If a search has found none within other bounds, that is the entry,
+ *    and the check offers them.
  *
  * @param isGoal - Whether a run that was found is a witness, and not a counterexample.
  */
@@ -60,7 +63,10 @@ export function judge(ledger: Ledger, property: string, isGoal: boolean): Judgme
   return { verdict, entry: widest };
 }
 
-/** The result for each property of a model: its verdict from {@link judge}, with the trace, the scope or the reason. */
+/**
+ * The result for each property of a model: its verdict from {@link judge}, with the trace, the
+ * scope or the reason.
+ */
 export function resultsFrom(ledger: Ledger, model: Model): readonly PropertyResult[] {
   const hasClimbed = factsIn(ledger, 'climbed').length > 0;
   return Object.entries(model.properties).map(([name, { kind, says, source }]) => {
@@ -85,9 +91,10 @@ export function resultsFrom(ledger: Ledger, model: Model): readonly PropertyResu
 }
 
 /**
- * Turns the violations that were found in whole ticks into `run` entries, which decide their properties. A violation
- * qualifies if it is certain in real time, and no search with shorter ticks or more time has dismissed it. Append these
- * entries to the ledger once no such search is left to try.
+ * Turns the violations that were found in whole ticks into `run` entries, which decide their
+ * properties. A violation qualifies if it is certain in real time, and no search with shorter ticks
+ * or more time has dismissed it. Append these entries to the ledger once no such search is left to
+ * try.
  */
 export function confirmationsOf(ledger: Ledger): readonly FoundRun[] {
   const suspected = ofKind(ledger, 'suspicion').filter(({ violation }) => violation);
@@ -100,7 +107,10 @@ export function confirmationsOf(ledger: Ledger): readonly FoundRun[] {
   });
 }
 
-/** The violations that were found in whole ticks, and that no search with shorter ticks or more time has ruled out. */
+/**
+ * The violations that were found in whole ticks, and that no search with shorter ticks or more time
+ * has ruled out.
+ */
 export function undismissedViolationsIn(ledger: Ledger): readonly Suspicion[] {
   return ofKind(ledger, 'suspicion').filter(
     (one) => one.violation && undismissed(claimsOn(ledger, one.property)).includes(one),
@@ -108,9 +118,10 @@ export function undismissedViolationsIn(ledger: Ledger): readonly Suspicion[] {
 }
 
 /**
- * Whether a violation that was found in whole ticks remains one in real time. Aging only tests samples of the times far
- * in the past, and a timeout between two samples might end the violation. So a violation that rests on samples is only
- * certain if all durations of the code are known, and fit the tick.
+ * Whether a violation that was found in whole ticks remains one in real time. Aging only tests
+ * samples of the times far in the past, and a timeout between two samples might end the violation.
+ * So a violation that rests on samples is only certain if all durations of the code are known, and
+ * fit the tick.
  */
 function isCertain(ledger: Ledger, { violation, within: { grid } }: Suspicion): boolean {
   if (violation === undefined || grid === undefined || violation.isCutOff === true) return false;
@@ -121,8 +132,9 @@ function isCertain(ledger: Ledger, { violation, within: { grid } }: Suspicion): 
 }
 
 /**
- * Whether whole ticks see every answer of some comparisons: each changes its answer at a tick or 1 ms later, as
- * `age > 1000` does, and no answer holds only between two ticks, as `age > 1000 && age < 2000` does.
+ * Whether whole ticks see every answer of some comparisons: each changes its answer at a tick or 1
+ * ms later, as `age > 1000` does, and no answer holds only between two ticks, as
+ * `age > 1000 && age < 2000` does.
  */
 function fitsTick(changesMs: readonly number[], tickMs: number): boolean {
   return changesMs.every(
@@ -131,8 +143,8 @@ function fitsTick(changesMs: readonly number[], tickMs: number): boolean {
 }
 
 /**
- * The proofs that a counterexample or a witness refutes. Each shows a defect in the search that gave it, so the other
- * scopes of that search are ignored, too.
+ * The proofs that a counterexample or a witness refutes. Each shows a defect in the search that
+ * gave it, so the other scopes of that search are ignored, too.
  */
 export function wrongProofsIn(ledger: Ledger): readonly NoRun[] {
   const refuted = ofKind(ledger, 'run').flatMap(({ property, trace }) => (trace ? property : []));
@@ -141,12 +153,17 @@ export function wrongProofsIn(ledger: Ledger): readonly NoRun[] {
   );
 }
 
-/** Whether a scope has no limit at all, so that a property without a counterexample in it is proved. */
+/**
+ * Whether a scope has no limit at all, so that a property without a counterexample in it is proved.
+ */
 export function isFullScope(scope: Scope): boolean {
   return Object.keys(scope).length === 0;
 }
 
-/** Whether an entry leaves out no run, apart from those beyond the user's own budgets. No search can then cover more. */
+/**
+ * Whether an entry leaves out no run, apart from those beyond the user's own budgets. No search can
+ * then cover more.
+ */
 export function isWhole(ledger: Ledger, { within }: NoRun): boolean {
   const { budgets: _, ...limits } = within;
   return isFullScope(limits) && isDeclared(within, declaredIn(ledger));
@@ -157,7 +174,10 @@ export function declaredIn(ledger: Ledger): Scope {
   return ofKind(ledger, 'declared')[0]?.bounds ?? {};
 }
 
-/** The entries of one kind, such as all counterexamples and witnesses for `'run'`, with the type of that kind. */
+/**
+ * The entries of one kind, such as all counterexamples and witnesses for `'run'`, with the type of
+ * that kind.
+ */
 export function ofKind<Kind extends LedgerEntry['kind']>(ledger: Ledger, kind: Kind) {
   return ledger.filter((one): one is Extract<LedgerEntry, { kind: Kind }> => one.kind === kind);
 }
@@ -169,8 +189,8 @@ function factsIn<Kind extends LedgerFact['kind']>(ledger: Ledger, kind: Kind) {
 }
 
 /**
- * The entries about a property. If a counterexample or witness has refuted a proof by some search, that search's claims
- * to have found no run are left out.
+ * The entries about a property. If a counterexample or witness has refuted a proof by some search,
+ * that search's claims to have found no run are left out.
  */
 function claimsOn(ledger: Ledger, property: string): Ledger {
   const wrong = wrongProofsIn(ledger).map(({ by }) => by);
@@ -183,9 +203,10 @@ function claimsOn(ledger: Ledger, property: string): Ledger {
 }
 
 /**
- * The suspicions about one property that no search has dismissed. A search dismisses a suspicion if it covers the same
- * scope and finds no counterexample. Aging only tests samples of the times far in the past, and may have missed a run,
- * so it only dismisses a suspicion that also rests on such samples.
+ * The suspicions about one property that no search has dismissed. A search dismisses a suspicion if
+ * it covers the same scope and finds no counterexample. Aging only tests samples of the times far
+ * in the past, and may have missed a run, so it only dismisses a suspicion that also rests on such
+ * samples.
  */
 function undismissed(own: Ledger): readonly Suspicion[] {
   const isSampled = ({ grid }: Scope) => grid?.sampledAfterMs !== undefined;
@@ -196,7 +217,9 @@ function undismissed(own: Ledger): readonly Suspicion[] {
   );
 }
 
-/** Says which threshold a violation may lie behind, unless the climb has raised a counter that high. */
+/**
+ * Says which threshold a violation may lie behind, unless the climb has raised a counter that high.
+ */
 function ceilingNote(ledger: Ledger, property: string): ResultNotes | undefined {
   const { behind } = factsIn(ledger, 'ceiling').find((one) => one.property === property) ?? {};
   if (behind === undefined || factsIn(ledger, 'climbed').some(({ most }) => most >= behind))
@@ -221,13 +244,14 @@ function best<Item>(
 }
 
 /**
- * A trace with more ticks than this is harder to read than a trace of zones, which lets many ticks pass in one step.
+ * A trace with more ticks than this is harder to read than a trace of zones, which lets many ticks
+ * pass in one step.
  */
 const ticksMax = 50;
 
 /**
- * Whether a trace has so many ticks that the zone search, which lets many ticks pass in one step, would show it much
- * shorter.
+ * Whether a trace has so many ticks that the zone search, which lets many ticks pass in one step,
+ * would show it much shorter.
  */
 export function hasManyTicks(trace: Trace): boolean {
   return trace.steps.filter(({ action }) => action.kind === 'tick').length > ticksMax;
@@ -239,16 +263,18 @@ function rankOfRun({ trace, isShortest }: FoundRun): readonly number[] {
 }
 
 /**
- * Ranks the scopes without a counterexample, to choose the one to report. In this order, the best scope is declared, has
- * the tick nearest to the declared one, has budgets that Faultline has chosen, cuts off no run before a liveness goal, has the fewest limits,
- * doesn't rest on aging's samples, and covers the most.
+ * Ranks the scopes without a counterexample, to choose the one to report. In this order, the best
+ * scope is declared, has the tick nearest to the declared one, has budgets that Faultline has
+ * chosen, cuts off no run before a liveness goal, has the fewest limits, doesn't rest on aging's
+ * samples, and covers the most.
  */
 function rankOfScope({ within, notes }: NoRun, declared: Scope) {
   const { grid, ...limits } = within;
   return [
     Number(!isDeclared(within, declared)),
     (declared.grid?.tickMs ?? 0) - (grid?.tickMs ?? declared.grid?.tickMs ?? 0),
-    // Budgets limit only the stimuli and timers that drive the growth, while a bound on runs limits them all.
+    // Budgets limit only the stimuli and timers that drive the growth, while a bound on runs limits
+    // them all.
     Number(includes({ ...(within.budgets && { budgets: within.budgets }) }, declared)),
     Number(notes?.cutOff !== undefined),
     Object.keys(limits).length,
@@ -259,8 +285,8 @@ function rankOfScope({ within, notes }: NoRun, declared: Scope) {
 }
 
 /**
- * Ranks the reasons why a property is unknown, to choose the one to report. In this order, the best has a violation or
- * a livelock to show, isn't limited by a horizon, and has the longest ticks.
+ * Ranks the reasons why a property is unknown, to choose the one to report. In this order, the best
+ * has a violation or a livelock to show, isn't limited by a horizon, and has the longest ticks.
  */
 function rankOfSuspicion(entry: Suspicion | Undecided): readonly number[] {
   const { notes } = entry;

@@ -1,6 +1,6 @@
 /**
- * Lets `check` and `checkSync` share their code: it is written as generators, which become asynchronous only if they
- * meet a promise.
+ * Lets `check` and `checkSync` share their code: it is written as generators, which become
+ * asynchronous only if they meet a promise.
  */
 
 /**
@@ -9,14 +9,17 @@
  */
 export type Waiting<Result> = Generator<unknown, Result, unknown>;
 
-/** The counterpart of `await`: returns a plain value as it is, and the value of a promise once that has settled. */
+/**
+ * The counterpart of `await`: returns a plain value as it is, and the value of a promise once that
+ * has settled.
+ */
 export function* wait<Value>(value: Value | Promise<Value>): Waiting<Value> {
   return (yield value) as Value;
 }
 
 /**
- * Runs a {@link Waiting} generator to its end, and returns its result. That is a promise only if it has had to wait for
- * one.
+ * Runs a {@link Waiting} generator to its end, and returns its result. That is a promise only if it
+ * has had to wait for one.
  */
 export function perform<Result>(work: Waiting<Result>): Result | Promise<Result> {
   let step = work.next();

@@ -1,6 +1,6 @@
 /**
- * Repeats the check of a single machine if the machine reads an actor's answer that the user hasn't declared. The next
- * check assumes examples of that answer.
+ * Repeats the check of a single machine if the machine reads an actor's answer that the user hasn't
+ * declared. The next check assumes examples of that answer.
  */
 import { protocolAssuming } from './machine/protocol-of-machine.ts';
 import type { MachineNotes } from '../protocol/machine.ts';
@@ -8,13 +8,14 @@ import { modelOf, type ModelChoices } from '../protocol/model.ts';
 import type { Abilities } from './plan.ts';
 
 /**
- * A machine is checked again at most this often. An assumed answer may lead to the next actor whose answer is missing.
+ * A machine is checked again at most this often. An assumed answer may lead to the next actor whose
+ * answer is missing.
  */
 const roundsMax = 5;
 
 /**
- * Makes the `revise` function of a check. If a result shows that the machine reads undeclared answers of its actors,
- * that function returns a model with examples of these answers.
+ * Makes the `revise` function of a check. If a result shows that the machine reads undeclared
+ * answers of its actors, that function returns a model with examples of these answers.
  *
  * @param notes - What the user has declared about the machine.
  */

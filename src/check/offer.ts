@@ -1,6 +1,7 @@
 /**
- * Offers a bound to the user. If a check has found no violation within a bound that Faultline has chosen, its verdict is
- * `unknown`, and this file says how to declare that bound: by a line in the protocol, or by options.
+ * Offers a bound to the user. If a check has found no violation within a bound that Faultline has
+ * chosen, its verdict is `unknown`, and this file says how to declare that bound: by a line in the
+ * protocol, or by options.
  */
 import { budgetsSpentBy } from '../engine/system/sources.ts';
 import { withTick } from '../engine/system/time/tick-length.ts';
@@ -14,15 +15,23 @@ import type { Model } from '../protocol/model.ts';
 import { showsWitness } from '../protocol/property-scopes.ts';
 import { isLiveness } from '../protocol/property.ts';
 
-/** How to accept a bound that Faultline has chosen. With either form, the check says `holds in bounds`. */
+/**
+ * How to accept a bound that Faultline has chosen. With either form, the check says
+ * `holds in bounds`.
+ */
 export interface BoundOffer {
   /** The runs that were checked completely, without a violation. */
   readonly scope: Scope;
-  /** The line to paste into `defineProtocol`, such as `budgets: { writer: { begin: 3 } },`. It replaces fields of the same names. */
+  /**
+   * The line to paste into `defineProtocol`, such as `budgets: { writer: { begin: 3 } },`. It
+   * replaces fields of the same names.
+   */
   readonly line: string;
   /** The same as arguments of `faultline check`, such as `['--budget', 'writer.begin=3']`. */
   readonly acceptWith: readonly string[];
-  /** Present if the offered bound is higher than `scope`, because the witness of a goal needs more. */
+  /**
+   * Present if the offered bound is higher than `scope`, because the witness of a goal needs more.
+   */
   readonly isRaised?: true;
 }
 
@@ -69,7 +78,9 @@ export function boundOfferOf(
   };
 }
 
-/** The runs that lie in two scopes. Of two ticks, it has the shorter one, which a property may need. */
+/**
+ * The runs that lie in two scopes. Of two ticks, it has the shorter one, which a property may need.
+ */
 export function intersectScopes(one: Scope, other: Scope): Scope {
   const budgets = [...listBudgets(one.budgets), ...listBudgets(other.budgets)];
   const both = {
@@ -95,7 +106,10 @@ function lowest<Key extends string>(
   return Object.fromEntries(limits.filter(([, max]) => max !== Infinity)) as typeof one;
 }
 
-/** Widens a scope until it contains a witness. A goal that isn't reached within the accepted bound would be `unknown`. */
+/**
+ * Widens a scope until it contains a witness. A goal that isn't reached within the accepted bound
+ * would be `unknown`.
+ */
 function withRoomFor(scope: Scope, { model, steps }: Trace): Scope {
   const { grid, budgets, events, depth } = scope;
   const actions = steps.map(({ action }) => action);
@@ -122,7 +136,8 @@ function withRoomFor(scope: Scope, { model, steps }: Trace): Scope {
 
 function canBeDeclared(model: Model, { grid, depth, constraint }: Scope, declared: Scope): boolean {
   if (constraint && !declared.constraint) return false;
-  // With `depthMax`, liveness needs a whole behavior within the bound, which a model that keeps growing may not have.
+  // With `depthMax`, liveness needs a whole behavior within the bound, which a model that keeps
+  // growing may not have.
   const hasLiveness = Object.values(model.properties).some(isLiveness);
   if (depth !== undefined && declared.depth === undefined && hasLiveness) return false;
   if (grid === undefined) return true;
@@ -180,7 +195,10 @@ function timeDeclarations(model: Model, { grid }: Scope, declared: Scope): reado
   return isNew ? [ofTicks, oneField('sampledAfterMs', sampledAfterMs)] : [ofTicks];
 }
 
-/** An option as a flag. If the protocol has a parameter of the same name, the option needs its second name. */
+/**
+ * An option as a flag. If the protocol has a parameter of the same name, the option needs its
+ * second name.
+ */
 function flagIn({ protocol: { parameters } }: Model, name: string): string {
   const words = name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
   return `--${Object.hasOwn(parameters, name) ? 'option:' : ''}${words}`;

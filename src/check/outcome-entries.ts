@@ -15,8 +15,8 @@ import type { Ledger, LedgerEntry, ResultNotes } from '../searches/ledger-entry.
 import type { CheckOutcome } from './result.ts';
 
 /**
- * The ledger of an outcome. An outcome without its own ledger comes from a search that ran alone. No other search can
- * dismiss its violations, so these are confirmed here.
+ * The ledger of an outcome. An outcome without its own ledger comes from a search that ran alone.
+ * No other search can dismiss its violations, so these are confirmed here.
  */
 export function ledgerOf(outcome: CheckOutcome): Ledger {
   if (outcome.ledger !== undefined) return outcome.ledger;
@@ -26,7 +26,10 @@ export function ledgerOf(outcome: CheckOutcome): Ledger {
   return [declarationOf(outcome), ...ledger, ...confirmationsOf(ledger)];
 }
 
-/** The user's bounds for a search that ran alone. Such a search chooses no bound, so they are those that it has met. */
+/**
+ * The user's bounds for a search that ran alone. Such a search chooses no bound, so they are those
+ * that it has met.
+ */
 export function declarationOf(outcome: CheckOutcome): LedgerEntry {
   const { model } = outcome;
   const bounds = {
@@ -37,8 +40,8 @@ export function declarationOf(outcome: CheckOutcome): LedgerEntry {
 }
 
 /**
- * The ledger entries for the results of a search. They claim all moments in time, although the search has only tried
- * whole ticks, so pass each entry through {@link onGrid}.
+ * The ledger entries for the results of a search. They claim all moments in time, although the
+ * search has only tried whole ticks, so pass each entry through {@link onGrid}.
  *
  * @param first - The search to credit, unless the outcome names another.
  */
@@ -77,8 +80,8 @@ function scopeOf(outcome: CheckOutcome, { verdict, copiesMax }: PropertyResult):
     ...scopeOfSearch(outcome),
     ...(copiesMax !== undefined && { copies: copiesMax }),
   };
-  // A scope without any limit would count as a proof. So if a property only holds in bounds, but the search has
-  // reported no limit, name the constraint as the limit.
+  // A scope without any limit would count as a proof. So if a property only holds in bounds, but
+  // the search has reported no limit, name the constraint as the limit.
   return isFullScope(scope) && verdict !== 'unknown' ? { constraint: true } : scope;
 }
 
@@ -96,8 +99,8 @@ export function scopeOfSearch(outcome: CheckOutcome): Scope {
 }
 
 /**
- * Turns a violation that the user's horizon has cut off into a suspicion. A deadlock or a cycle at the horizon may end
- * at a later time, if some code still reads the clock there.
+ * Turns a violation that the user's horizon has cut off into a suspicion. A deadlock or a cycle at
+ * the horizon may end at a later time, if some code still reads the clock there.
  */
 export function atHorizon(entry: LedgerEntry, model: Model): LedgerEntry {
   if (entry.kind !== 'run' || entry.trace === undefined) return entry;
@@ -116,14 +119,18 @@ export function atHorizon(entry: LedgerEntry, model: Model): LedgerEntry {
   return { kind: 'suspicion', property: name, by, within, violation, notes };
 }
 
-/** The user's constraint and the budgets. A search with other ticks has the same, so it can dismiss a suspicion within them. */
+/**
+ * The user's constraint and the budgets. A search with other ticks has the same, so it can dismiss
+ * a suspicion within them.
+ */
 function boundsOfModel({ protocol, budgets }: Model): Scope {
   return { ...(protocol.constraint && { constraint: true }), ...(budgets && { budgets }) };
 }
 
 /**
- * Limits the scope of a ledger entry to the moments that the model's ticks reach. A cycle, a deadlock or an unreached
- * goal may become a mere suspicion, because a step between two ticks could undo it.
+ * Limits the scope of a ledger entry to the moments that the model's ticks reach. A cycle, a
+ * deadlock or an unreached goal may become a mere suspicion, because a step between two ticks could
+ * undo it.
  */
 export function onGrid(entry: LedgerEntry, model: Model): LedgerEntry {
   if (!('property' in entry)) return entry;
@@ -140,8 +147,9 @@ export function onGrid(entry: LedgerEntry, model: Model): LedgerEntry {
     const needsLaterTimes = hasClocks(model) && trace!.cycle === undefined;
     const needsAllMoments = reliance === 'all moments';
     const violation = { trace, isShortest, needsAllMoments, needsLaterTimes };
-    // A violation in a model with clocks but no horizon comes from aging or from the climb. Neither tries every later
-    // time to see whether the violation ends, only some samples. The suspicion's scope says so.
+    // A violation in a model with clocks but no horizon comes from aging or from the climb. Neither
+    // tries every later time to see whether the violation ends, only some samples. The suspicion's
+    // scope says so.
     const isSampled = hasClocks(model) && model.time.horizon === undefined;
     const grid = { ...(isSampled && { sampledAfterMs: 0 }), ...within.grid };
     return { ...suspicion, within: { ...within, grid }, violation };
@@ -167,11 +175,11 @@ function gridOf({ time: { tick: tickMs = 1, horizon }, clocks }: Model) {
 /**
  * Whether a search in ticks may miss a run that decides one of some properties.
  *
- * Ticks cover all of time only if no code reads a clock, no clock drifts, and no timer is strongly fair. Then each run
- * can be rounded to whole ticks (Henzinger, Manna and Pnueli, "What Good Are Digital Clocks?", 1992). Strong fairness
- * differs, because ticks can make a timer due that a step between two ticks would always restart in time. And
- * `alwaysReachable` isn't about single runs: two timers that tie in whole ticks may keep one order forever if one
- * starts between two ticks.
+ * Ticks cover all of time only if no code reads a clock, no clock drifts, and no timer is strongly
+ * fair. Then each run can be rounded to whole ticks (Henzinger, Manna and Pnueli, "What Good Are
+ * Digital Clocks?", 1992). Strong fairness differs, because ticks can make a timer due that a step
+ * between two ticks would always restart in time. And `alwaysReachable` isn't about single runs:
+ * two timers that tie in whole ticks may keep one order forever if one starts between two ticks.
  */
 export function missesMoments(
   model: Model,
@@ -196,9 +204,9 @@ function isStronglyFair(property: Property, kinds: readonly string[]): boolean {
 }
 
 /**
- * How far a counterexample or witness that was found in whole ticks depends on those ticks. `nothing`: it is real as it
- * is. `grid`: it is real unless a search with shorter ticks or more time dismisses it. `all moments`: a step at any
- * moment between its ticks could undo it.
+ * How far a counterexample or witness that was found in whole ticks depends on those ticks.
+ * `nothing`: it is real as it is. `grid`: it is real unless a search with shorter ticks or more
+ * time dismisses it. `all moments`: a step at any moment between its ticks could undo it.
  */
 function relianceOf(
   name: string,
@@ -211,13 +219,15 @@ function relianceOf(
   if (isTrap && drifts(model)) return 'grid';
   if (!hasClocks(model)) return 'nothing';
   const readers = timeReadersAfter(trace, name, property);
-  // With a horizon, a cycle may only exist because time has stopped at the horizon, so it must be confirmed for all
-  // moments.
+  // With a horizon, a cycle may only exist because time has stopped at the horizon, so it must be
+  // confirmed for all moments.
   if (trace.cycle !== undefined && model.time.horizon !== undefined) return 'all moments';
   if (!readers.steps && !readers.property) return 'nothing';
-  // A formula with `next` counts the ticks themselves as steps, so the moments between them don't matter.
+  // A formula with `next` counts the ticks themselves as steps, so the moments between them don't
+  // matter.
   if (trace.cycle === undefined || countsSteps(property)) return 'grid';
-  // A guard may enable a strongly fair stimulus or answer only between two ticks, which would make the cycle unfair.
+  // A guard may enable a strongly fair stimulus or answer only between two ticks, which would make
+  // the cycle unfair.
   const isFragile = readers.property || isStronglyFair(property, ['stimulus', 'answer']);
   return isFragile ? 'all moments' : 'grid';
 }

@@ -22,7 +22,10 @@ import { walkSync } from './run-walks.ts';
 const layout = { columns: 80, unicode: true, palette: plainPalette, seconds: 0 };
 const about = { spec: 'counter', seconds: 0 };
 
-/** A counter with a wrong history, a violated invariant and a false premise. It counts the calls of its functions. */
+/**
+ * A counter with a wrong history, a violated invariant and a false premise. It counts the calls of
+ * its functions.
+ */
 function countedProtocol() {
   const calls = { count: 0 };
   const counted = <Value>(value: Value) => ((calls.count += 1), value);

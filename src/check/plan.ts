@@ -1,7 +1,8 @@
 /**
- * The stages of every check: test the spec for mistakes, search, test what the search has seen for more mistakes,
- * derive the verdicts, and explain them. `faultline check`, the functions `check` and `expectHolds`, the lab and the
- * generated pages differ only in the limits and the `Abilities` that they pass.
+ * The stages of every check: test the spec for mistakes, search, test what the search has seen for
+ * more mistakes, derive the verdicts, and explain them. `faultline check`, the functions `check`
+ * and `expectHolds`, the lab and the generated pages differ only in the limits and the `Abilities`
+ * that they pass.
  */
 import type { VariableAudit, VariableFindings } from '../engine/audit/variable-audit.ts';
 import { savedClocksOf, watchSavedClocks } from '../engine/functions/saved-clock.ts';
@@ -20,27 +21,31 @@ import type { AsyncCheckOptions } from '../searches/options.ts';
 import type { CheckResult, CheckOutcome, Search } from './result.ts';
 
 /**
- * The parts of a check that its caller supplies, because they differ between the command line, the library and the lab.
+ * The parts of a check that its caller supplies, because they differ between the command line, the
+ * library and the lab.
  */
 export interface Abilities {
   /**
-   * The search to run, usually `searchAsChosen`. The lab passes one that loads fewer searches, and `faultline check`
-   * one that shows their progress.
+   * The search to run, usually `searchAsChosen`. The lab passes one that loads fewer searches, and
+   * `faultline check` one that shows their progress.
    */
   readonly search: Search;
   /**
-   * Whether the search is spread over a cluster of operating-system processes, so that it can't start again after an
-   * error.
+   * Whether the search is spread over a cluster of operating-system processes, so that it can't
+   * start again after an error.
    */
   readonly isShared?: boolean;
   /** Watches for changes to variables outside the charts during the search. That needs Node. */
   readonly variables?: VariableAudit | undefined;
   /**
-   * Returns another model to check if the result shows that this model lacks something, such as an example of what an
-   * actor returns. Undefined if the result stands.
+   * Returns another model to check if the result shows that this model lacks something, such as an
+   * example of what an actor returns. Undefined if the result stands.
    */
   readonly revise?: ((result: CheckResult) => Model | undefined) | undefined;
-  /** Called with the result before its traces and coverage are explained, which can take as long as the search. */
+  /**
+   * Called with the result before its traces and coverage are explained, which can take as long as
+   * the search.
+   */
   readonly onConcluded?: ((result: CheckResult) => unknown) | undefined;
 }
 
@@ -71,7 +76,10 @@ export function runPlan(
   return perform(stages());
 }
 
-/** Runs a check like {@link runPlan}, but doesn't explain the result. Use it if the result may never be shown. */
+/**
+ * Runs a check like {@link runPlan}, but doesn't explain the result. Use it if the result may never
+ * be shown.
+ */
 export function runCheck(
   model: Model,
   options: AsyncCheckOptions,
@@ -91,22 +99,23 @@ function* decide(
   try {
     searched = yield* watchingVariables(model, abilities, search);
   } catch (error) {
-    // If a history is too hard for a `linearizable` monitor, the search is repeated and skips such histories. Not with
-    // a checkpoint, though: a later check that resumes from it would trust the histories that were skipped.
+    // If a history is too hard for a `linearizable` monitor, the search is repeated and skips such
+    // histories. Not with a checkpoint, though: a later check that resumes from it would trust the
+    // histories that were skipped.
     if (options.checkpoint !== undefined || abilities.isShared === true) throw error;
     return yield* decide(skippingHardHistories(model, error), options, abilities);
   }
   const { outcome, variables } = searched;
-  // If memory has run out, the result gets no coverage. It would keep the whole search in memory to compute that, and
-  // leave none for the next check.
+  // If memory has run out, the result gets no coverage. It would keep the whole search in memory to
+  // compute that, and leave none for the next check.
   const isFull =
     outcome.ending === 'bytesMax' && (options.bytesMax ?? options.isShortOfMemory) === undefined;
   const kept = isFull ? { ...outcome, measureCoverage: unknownCoverage } : outcome;
   const result = conclude(kept, auditOutcome(outcome, options, variables), options);
   if (needsRightClock(result) && (variables !== undefined || mayReadClock(outcome))) {
     const again = yield* searchForSavedClock(model, { ...options, isShortOfMemory }, abilities);
-    // The second search, which watches for calls of the real clock, was interrupted. The steps that it hasn't reached
-    // may still make such a call, so the first result can't stand.
+    // The second search, which watches for calls of the real clock, was interrupted. The steps that
+    // it hasn't reached may still make such a call, so the first result can't stand.
     if (again?.ending === 'interrupted')
       return conclude(again, auditOutcome(again, options), options);
   }
@@ -116,8 +125,8 @@ function* decide(
 }
 
 /**
- * Whether a verdict could be wrong if the model's code reads the computer's clock, which ignores the model's time. A
- * violated invariant is real anyway.
+ * Whether a verdict could be wrong if the model's code reads the computer's clock, which ignores
+ * the model's time. A violated invariant is real anyway.
  */
 function needsRightClock({ verdict, offer, properties, model }: CheckResult): boolean {
   const isRefuted = properties.some(
@@ -131,9 +140,9 @@ function needsRightClock({ verdict, offer, properties, model }: CheckResult): bo
 }
 
 /**
- * Searches again if the code of a model can reach a reference to the real clock, such as `const now = Date.now`, which
- * the model's time doesn't control. That search throws if a step or a property calls the reference. Returns undefined
- * if there is no such reference.
+ * Searches again if the code of a model can reach a reference to the real clock, such as
+ * `const now = Date.now`, which the model's time doesn't control. That search throws if a step or a
+ * property calls the reference. Returns undefined if there is no such reference.
  */
 function* searchForSavedClock(
   model: Model,
@@ -151,13 +160,16 @@ function* searchForSavedClock(
   }
 }
 
-/** How many local states of each process are scanned for a timestamp that comes from the computer's clock. */
+/**
+ * How many local states of each process are scanned for a timestamp that comes from the computer's
+ * clock.
+ */
 const datedLocalsMax = 200;
 
 /**
- * Whether a model is likely to read the computer's clock: it is timed, or a context holds a timestamp from that clock.
- * For other models, the check may skip scanning the code for references like `const now = Date.now`, because that scan
- * takes longer than a small check.
+ * Whether a model is likely to read the computer's clock: it is timed, or a context holds a
+ * timestamp from that clock. For other models, the check may skip scanning the code for references
+ * like `const now = Date.now`, because that scan takes longer than a small check.
  */
 function mayReadClock({ model, knownSteps }: CheckOutcome): boolean {
   const hasRealDate = (table: ProcessTable) =>
@@ -169,8 +181,8 @@ function mayReadClock({ model, knownSteps }: CheckOutcome): boolean {
 }
 
 /**
- * Runs a search or random walks, and compares the variables outside the charts before and after, to find those that
- * steps have changed.
+ * Runs a search or random walks, and compares the variables outside the charts before and after, to
+ * find those that steps have changed.
  */
 export function* watchingVariables<
   Found extends Pick<CheckOutcome, 'model' | 'distinctStates' | 'ending' | 'knownSteps'>,

@@ -1,4 +1,6 @@
-/** The result of a check, and the outcome of its searches from which `conclude` makes the result. */
+/**
+ * The result of a check, and the outcome of its searches from which `conclude` makes the result.
+ */
 import type { AsyncCheckOptions } from '../searches/options.ts';
 import type { Doubt } from './doubts.ts';
 import type { Growth } from '../searches/growth.ts';
@@ -15,44 +17,65 @@ import type { ValueCount } from '../searches/value-counts.ts';
 export interface CheckResult extends Omit<SearchResult, 'isBounded'> {
   /** The worst verdict of all properties. Declared violations don't count. */
   readonly verdict: Verdict;
-  /** Present if the verdict is `unknown` only because Faultline has chosen a bound. It says how to accept that bound. */
+  /**
+   * Present if the verdict is `unknown` only because Faultline has chosen a bound. It says how to
+   * accept that bound.
+   */
   readonly offer?: BoundOffer;
-  /** The kinds of faults that the model doesn't have, such as `crashes`. A pass says nothing about them. */
+  /**
+   * The kinds of faults that the model doesn't have, such as `crashes`. A pass says nothing about
+   * them.
+   */
   readonly untried: readonly string[];
-  /** The values that kept growing until the check was stopped or chose a bound. Empty after any other check. */
+  /**
+   * The values that kept growing until the check was stopped or chose a bound. Empty after any
+   * other check.
+   */
   readonly growth: readonly Growth[];
   /**
-   * How far random runs have raised numbers and lengths beyond the budgets or the bound that Faultline chose, the most
-   * often raised first.
+   * How far random runs have raised numbers and lengths beyond the budgets or the bound that
+   * Faultline chose, the most often raised first.
    */
   readonly climbed?: readonly Pick<Growth, 'what' | 'most'>[];
-  /** The two parts of the state with the most values, if a limit or an interrupt ended the search of a protocol. */
+  /**
+   * The two parts of the state with the most values, if a limit or an interrupt ended the search of
+   * a protocol.
+   */
   readonly largest?: readonly ValueCount[];
   /**
-   * With `search: 'auto'`, what each search has done, unless the plain one ended in its first turn. The counts of the
-   * result are those of the search that came furthest.
+   * With `search: 'auto'`, what each search has done, unless the plain one ended in its first turn.
+   * The counts of the result are those of the search that came furthest.
    */
   readonly searches?: readonly SearchReport[];
   /** Present if `timeMax` has interrupted the check. */
   readonly isTimeUp?: true;
   /**
-   * Present if the check has given up because no search was likely to finish. Its `ending` is then `statesMax`.
+   * Present if the check has given up because no search was likely to finish. Its `ending` is then
+   * `statesMax`.
    *
    * @hidden
    */
   readonly hasGivenUp?: true;
-  /** What has kept the zone search from a proof, if the user can remove it by changing the spec. @internal */
+  /**
+   * What has kept the zone search from a proof, if the user can remove it by changing the spec.
+   * @internal
+   */
   readonly hindrance?: Hindrance;
-  /** The options, such as `workers`, that had no effect because of another option. Present only if there are some. */
+  /**
+   * The options, such as `workers`, that had no effect because of another option. Present only if
+   * there are some.
+   */
   readonly unusedOptions?: readonly string[];
   /**
-   * The doubts that the audits and the searches have raised. `doubtsAbout` adds those that follow from the result.
+   * The doubts that the audits and the searches have raised. `doubtsAbout` adds those that follow
+   * from the result.
    *
    * @internal
    */
   readonly audited?: readonly Doubt[];
   /**
-   * For the last check of `checkFaultLevels`: the results with fewer faults, and how many faults the model allows.
+   * For the last check of `checkFaultLevels`: the results with fewer faults, and how many faults
+   * the model allows.
    *
    * @hidden
    */
@@ -63,8 +86,9 @@ export interface CheckResult extends Omit<SearchResult, 'isBounded'> {
   /** Which data causes the model's many states. Present if the option `profile` asks for it. */
   readonly profile?: StateProfile;
   /**
-   * Which parts of the spec were exercised. It is computed on first access. Until then, the result keeps all
-   * states in memory. It is empty if the check has ended because the heap was almost full.
+   * Which parts of the spec were exercised. It is computed on first access. Until then, the result
+   * keeps all states in memory. It is empty if the check has ended because the heap was almost
+   * full.
    *
    * @throws SpecError for an error in the premise of a property.
    */
@@ -73,7 +97,10 @@ export interface CheckResult extends Omit<SearchResult, 'isBounded'> {
   readonly machine?: MachineFindings | undefined;
 }
 
-/** A way to search a model. Its outcome is a promise only if it has had to wait, such as for `options.pause`. */
+/**
+ * A way to search a model. Its outcome is a promise only if it has had to wait, such as for
+ * `options.pause`.
+ */
 export type Search = (
   model: Model,
   options: AsyncCheckOptions,
@@ -106,8 +133,8 @@ export interface FaultLevel extends Pick<
   /** The maximum number of faults of all kinds. */
   readonly faults: number;
   /**
-   * The properties that are unexpectedly violated. A `reachable` property without a witness counts only if no
-   * more faults are possible.
+   * The properties that are unexpectedly violated. A `reachable` property without a witness counts
+   * only if no more faults are possible.
    */
   readonly broken: readonly string[];
   /** Present if the level was only checked within a bound that Faultline has chosen. */

@@ -1,6 +1,6 @@
 /**
- * The public functions `walk` and `walkSync`. They take random walks, audit the spec as a check does, and build the
- * result.
+ * The public functions `walk` and `walkSync`. They take random walks, audit the spec as a check
+ * does, and build the result.
  */
 import { FaultlineError, requireKeys, type Keys } from '../base/errors.ts';
 import { showsWitness } from '../protocol/property-scopes.ts';
@@ -44,8 +44,8 @@ import { WalkedModel } from '../searches/walks/walked-model.ts';
 /** The result of random walks for one property. */
 export interface WalkedProperty extends PropertyResult {
   /**
-   * For a liveness property, the number of walks that showed a fair behavior: they returned to a state or could stay in
-   * one. Undefined for other properties.
+   * For a liveness property, the number of walks that showed a fair behavior: they returned to a
+   * state or could stay in one. Undefined for other properties.
    */
   readonly behaviors: number | undefined;
 }
@@ -54,9 +54,10 @@ export interface WalkedProperty extends PropertyResult {
 export interface WalkResult {
   readonly model: Model;
   /**
-   * The overall verdict, in which declared violations don't count. `unknown` if there are properties, but the walks
-   * took no step or could judge none, or if a `linearizable` monitor has reached its limit. A single machine is
-   * `violated` if it has an error, and `unknown` if it takes no transition.
+   * The overall verdict, in which declared violations don't count. `unknown` if there are
+   * properties, but the walks took no step or could judge none, or if a `linearizable` monitor has
+   * reached its limit. A single machine is `violated` if it has an error, and `unknown` if it takes
+   * no transition.
    */
   readonly verdict: 'violated' | 'no violation found' | 'unknown';
   readonly properties: readonly WalkedProperty[];
@@ -74,12 +75,16 @@ export interface WalkResult {
   readonly depth: number;
   /** Why the walks ended. */
   readonly ending: 'complete' | 'stopped' | 'interrupted';
-  /** Statistics on the faults, stimuli and time in the runs. Present if the model has programs or connections. */
+  /**
+   * Statistics on the faults, stimuli and time in the runs. Present if the model has programs or
+   * connections.
+   */
   readonly live?: LiveFigures;
   /** For a single machine: its errors, and a warning if its types could not be read. */
   readonly findings?: readonly MachineFinding[];
   /**
-   * The doubts that the audits of the spec have raised. `doubtsAboutWalks` adds those that follow from the result.
+   * The doubts that the audits of the spec have raised. `doubtsAboutWalks` adds those that follow
+   * from the result.
    * @internal
    */
   readonly audited?: readonly Doubt[];
@@ -99,25 +104,28 @@ export interface LiveFigures {
   readonly outageMaxMs: number;
   /** For each `reachable` property, the number of runs that have reached it. */
   readonly goals: Readonly<Record<string, number>>;
-  /** Warnings, as sentences, that the runs may check less than intended, for example because of a misspelled key. */
+  /**
+   * Warnings, as sentences, that the runs may check less than intended, for example because of a
+   * misspelled key.
+   */
   readonly doubts: readonly string[];
 }
 
 const stepsPerSlice = 1000;
 
 /**
- * Takes random walks through a protocol and looks for violations. Counterexamples are shortened and replayed
- * through XState.
+ * Takes random walks through a protocol and looks for violations. Counterexamples are shortened and
+ * replayed through XState.
  *
- * Use it for protocols that are too large to check. It never proves that a property holds. A liveness
- * property is checked only on fair behaviors that the walks show: those that return to an earlier state or
- * can stay in a state forever.
+ * Use it for protocols that are too large to check. It never proves that a property holds. A
+ * liveness property is checked only on fair behaviors that the walks show: those that return to an
+ * earlier state or can stay in a state forever.
  *
  * @param protocol - Made by `defineProtocol`.
  * @param options - Size, parameters, mutation and faults. Seed, number and depth of the walks.
  * @returns After an interruption by `options.signal`, the results so far.
- * @throws FaultlineError for an invalid option (`FL1xx`). SpecError for an error in a chart (`FL2xx`) or a
- * property (`FL3xx`), with the trace that leads to it.
+ * @throws FaultlineError for an invalid option (`FL1xx`). SpecError for an error in a chart
+ *   (`FL2xx`) or a property (`FL3xx`), with the trace that leads to it.
  *
  * @example
  * const result = await walk(twoPhaseCommit, { size: 'medium', seed: 7 });
@@ -135,8 +143,8 @@ export function walkSync(protocol: Protocol, options: WalkOptions = {}): WalkRes
 }
 
 /**
- * Takes random walks through a model, and audits the spec as a check does, for example for variables outside the
- * charts' state.
+ * Takes random walks through a model, and audits the spec as a check does, for example for
+ * variables outside the charts' state.
  *
  * @returns A promise only if an ability or `options.pause` has returned one.
  */
@@ -205,8 +213,8 @@ function* takeWalks(model: Model, options: AsyncWalkOptions): Waiting<WalkOutcom
     onProgress?.(run.progress());
     yield* wait(pause?.());
   }
-  // If a chart has turned out to read the order in which it entered its states, the walks may have merged states that
-  // it can tell apart. So they are repeated, and now keep such states apart.
+  // If a chart has turned out to read the order in which it entered its states, the walks may have
+  // merged states that it can tell apart. So they are repeated, and now keep such states apart.
   if (run.isOutdated && signal?.aborted !== true) return yield* takeWalks(model, options);
   const replay = run.replayFindings();
   while (replay.next().done !== true) if (isPauseDue?.() !== false) yield* wait(pause?.());
@@ -224,7 +232,9 @@ class WalkRun {
   readonly #walked: WalkedModel;
   readonly #options: AsyncWalkOptions;
   readonly #seed: number;
-  /** The counterexamples and witnesses that the walks have found, by the index of their property. */
+  /**
+   * The counterexamples and witnesses that the walks have found, by the index of their property.
+   */
   readonly #traces = new Map<number, Trace>();
   #isInterrupted = false;
 
@@ -254,8 +264,8 @@ class WalkRun {
   }
 
   /**
-   * Whether the walks must be repeated, because a chart has turned out to read the order in which it entered its
-   * states.
+   * Whether the walks must be repeated, because a chart has turned out to read the order in which
+   * it entered its states.
    */
   get isOutdated(): boolean {
     const { processes, monitors } = this.#walked.system.stateSlots;
@@ -263,8 +273,8 @@ class WalkRun {
   }
 
   /**
-   * Replays each counterexample and witness of the walks into a trace. Once the caller has aborted, it stops shortening
-   * the traces, and skips the long ones.
+   * Replays each counterexample and witness of the walks into a trace. Once the caller has aborted,
+   * it stops shortening the traces, and skips the long ones.
    */
   *replayFindings(): Pausable<void> {
     const isOver = () => {
@@ -304,7 +314,8 @@ class WalkRun {
       ending: result.ending,
       isRandom: true,
       takenActions: () => this.walk.takenActions().map((action) => system.action(action)),
-      // Walks don't count distinct states, so this is an estimate that assumes a new state at each step.
+      // Walks don't count distinct states, so this is an estimate that assumes a new state at each
+      // step.
       distinctStates: result.steps + 1,
       knownSteps: [{ tables: system.stateSlots, isExplored: false, properties: names }],
       assumed: system.assumed,
@@ -399,16 +410,16 @@ export interface WalkOptions extends ModelChoices {
   /** The number of walks, 1000 by default. */
   readonly walks?: number | undefined;
   /**
-   * The maximum number of states on a walk, including the initial state. 100 by default, but the walks of a timed model
-   * then last beyond its longest wait.
+   * The maximum number of states on a walk, including the initial state. 100 by default, but the
+   * walks of a timed model then last beyond its longest wait.
    */
   readonly depth?: number | undefined;
   /** The probability of a fault relative to other actions: 1 by default, 0 for no faults. */
   readonly faultWeight?: number | undefined;
   /**
-   * Which walks are guided. Guided walks prefer actions that have rarely been taken, so they reach unusual
-   * states. The others choose all actions with equal probability. Each kind finds some bugs sooner than the
-   * other, so by default (`half`) every second walk is guided.
+   * Which walks are guided. Guided walks prefer actions that have rarely been taken, so they reach
+   * unusual states. The others choose all actions with equal probability. Each kind finds some bugs
+   * sooner than the other, so by default (`half`) every second walk is guided.
    */
   readonly guided?: 'all' | 'half' | 'none' | undefined;
   /** Continues after an unexpected violation until all walks are finished. False by default. */

@@ -1,6 +1,7 @@
 /**
- * Divides many random walks into batches, which can run side by side. Each batch has a seed of its own and starts
- * without knowledge of the others, so the result doesn't depend on where a batch runs.
+ * Divides many random walks into batches, which can run side by side. Each batch has a seed of its
+ * own and starts without knowledge of the others, so the result doesn't depend on where a batch
+ * runs.
  */
 import { startJob, stopWhen, type JobPool, type PendingResult } from '../base/jobs.ts';
 import { Random } from '../base/random.ts';
@@ -18,24 +19,30 @@ import {
 } from './run-walks.ts';
 
 /**
- * The number of walks in the first batch. It equals the default of `walk`, so that batch takes the same walks as
- * `walk`.
+ * The number of walks in the first batch. It equals the default of `walk`, so that batch takes the
+ * same walks as `walk`.
  */
 const firstBatchWalks = 1000;
 /**
- * The number of walks in each later batch. Fewer would be wasteful: each batch computes the steps of the charts anew,
- * which takes as long as a few hundred walks.
+ * The number of walks in each later batch. Fewer would be wasteful: each batch computes the steps
+ * of the charts anew, which takes as long as a few hundred walks.
  */
 const batchWalks = 2000;
 /** At most this many batches are queued for the workers at a time. */
 const aheadMax = 64;
 
-/** The counts and verdicts of one batch of walks, without traces, as plain data that a worker can send. */
+/**
+ * The counts and verdicts of one batch of walks, without traces, as plain data that a worker can
+ * send.
+ */
 export interface WalkSummary extends Pick<
   WalkResult,
   'walks' | 'steps' | 'faultSteps' | 'depth' | 'ending'
 > {
-  /** The distinct actions that the batch has taken, as JSON, so that they can be counted across batches. */
+  /**
+   * The distinct actions that the batch has taken, as JSON, so that they can be counted across
+   * batches.
+   */
   readonly actions: readonly string[];
   readonly properties: readonly (Pick<WalkedProperty, 'behaviors'> & { readonly rank: number })[];
   readonly doubts: readonly Doubt[];
@@ -49,8 +56,8 @@ interface Batch {
 type Variables = Pick<Abilities, 'variables'>;
 
 /**
- * Takes the walks of all batches, until one finds an unexpected violation. A batch that changes a property's result
- * runs again in this process, because a worker sends no traces.
+ * Takes the walks of all batches, until one finds an unexpected violation. A batch that changes a
+ * property's result runs again in this process, because a worker sends no traces.
  */
 export async function walkInBatches(
   model: Model,
@@ -94,8 +101,8 @@ export async function walkInBatches(
   };
   try {
     let batch = nextBatch();
-    // If the caller has already aborted, the pool starts no job. A batch then runs here, because the result needs at
-    // least the names of the properties.
+    // If the caller has already aborted, the pool starts no job. A batch then runs here, because
+    // the result needs at least the names of the properties.
     const opening = (await first()) ?? (await walkBatch(model, optionsOf({}), abilities));
     total = opening.result;
     for (const action of opening.summary.actions) actions.add(action);
@@ -126,8 +133,8 @@ function* batchPlans(options: WalkOptions): Generator<WalkOptions, undefined> {
 }
 
 /**
- * Takes the walks of one batch, and returns their summary. Counterexamples aren't shortened, because the summary has no
- * traces.
+ * Takes the walks of one batch, and returns their summary. Counterexamples aren't shortened,
+ * because the summary has no traces.
  */
 export async function summarizeWalks(
   model: Model,
@@ -164,8 +171,8 @@ async function walkBatch(
 }
 
 /**
- * Ranks the results of a property, so that batches can be merged: 0 for unknown, 1 for no violation found, 2 for
- * unknown with a reason, and 3 for a counterexample or witness.
+ * Ranks the results of a property, so that batches can be merged: 0 for unknown, 1 for no violation
+ * found, 2 for unknown with a reason, and 3 for a counterexample or witness.
  */
 function rankOf({ verdict, why }: WalkedProperty): number {
   if (verdict === 'unknown') return why === undefined ? 0 : 2;
@@ -180,8 +187,8 @@ function hasNews({ properties, ending }: WalkSummary, total: WalkResult): boolea
 }
 
 /**
- * The result if an interrupt came before a batch with a finding could be repeated for its traces. The properties that
- * the batch may have violated become `unknown`.
+ * The result if an interrupt came before a batch with a finding could be repeated for its traces.
+ * The properties that the batch may have violated become `unknown`.
  */
 function withLostNews(total: WalkResult, batch: WalkSummary): WalkResult {
   const isLost = (known: WalkedProperty, index: number) =>
@@ -198,8 +205,8 @@ function withLostNews(total: WalkResult, batch: WalkSummary): WalkResult {
 }
 
 /**
- * The kinds of doubts that report something that a walk has seen, such as a real date. All other kinds report that no
- * walk has seen something.
+ * The kinds of doubts that report something that a walk has seen, such as a real date. All other
+ * kinds report that no walk has seen something.
  */
 const aboutEvents: readonly Doubt['kind'][] = [
   'assumed',
@@ -218,8 +225,8 @@ function subjectOf(doubt: Doubt): string {
 }
 
 /**
- * Merges the doubts of two batches. A doubt about something seen stays if either batch has it. A doubt about something
- * never seen stays only if both have it.
+ * Merges the doubts of two batches. A doubt about something seen stays if either batch has it. A
+ * doubt about something never seen stays only if both have it.
  */
 function mergedDoubts(known: readonly Doubt[], added: readonly Doubt[]): readonly Doubt[] {
   const isOfEvent = ({ kind }: Doubt) => aboutEvents.includes(kind);
@@ -233,8 +240,8 @@ function mergedDoubts(known: readonly Doubt[], added: readonly Doubt[]): readonl
 }
 
 /**
- * Adds the summary of a batch to the total result. `news` is the batch's full result, needed if it has found something
- * new.
+ * Adds the summary of a batch to the total result. `news` is the batch's full result, needed if it
+ * has found something new.
  */
 function withBatch(
   total: WalkResult,

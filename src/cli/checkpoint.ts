@@ -43,8 +43,8 @@ const shareOfTime = 0.05;
 /**
  * The checkpoint that `--checkpoint` and `--resume` ask for.
  *
- * Only new data is written. `checkpoint.json` is replaced last, so there is always a complete checkpoint, however the
- * process ends.
+ * Only new data is written. `checkpoint.json` is replaced last, so there is always a complete
+ * checkpoint, however the process ends.
  *
  * @param code - The code of the spec. It is stored as a hash.
  * @throws FaultlineError `FL406` for an unfinished check without `--resume`, or an unreadable one.
@@ -94,7 +94,10 @@ class CheckpointFolder implements Checkpoint {
   readonly saved: Checkpoint['saved'];
   readonly #folder: string;
   #files: Partial<Record<SavedList, SavedFile & { readonly version: number }>> = {};
-  /** The files that this check or its checkpoint has made. Others in the folder are the user's, whatever their names. */
+  /**
+   * The files that this check or its checkpoint has made. Others in the folder are the user's,
+   * whatever their names.
+   */
   readonly #own = new Set<string>();
   #serial = 0;
   #dueAt = performance.now() + saveEveryMs;
@@ -188,7 +191,10 @@ class CheckpointFolder implements Checkpoint {
     return nameWith(this.#serial);
   }
 
-  /** Appends the new items of a list to its file, or writes a new file if the saved items have changed. */
+  /**
+   * Appends the new items of a list to its file, or writes a new file if the saved items have
+   * changed.
+   */
   #write(name: SavedList, list: CheckSnapshot['search']['lists'][SavedList]) {
     const known = this.#files[name];
     const isAppended = known?.version === list.version;
@@ -255,7 +261,10 @@ function readIntegers(path: string, index: number, into: Int32Array): void {
 
 let knownVersion: string | undefined;
 
-/** Faultline's version and a hash of its code. The version alone isn't enough: two builds can share it, and saved models contain the text of functions such as `send`. */
+/**
+ * Faultline's version and a hash of its code. The version alone isn't enough: two builds can share
+ * it, and saved models contain the text of functions such as `send`.
+ */
 function ownVersion(): string {
   return (knownVersion ??= `${versionText().trim()} ${toolKey()}`);
 }

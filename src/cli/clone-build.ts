@@ -1,4 +1,5 @@
-// Keeps `dist/` as new as the sources, in a clone of the repository. See docs/how-it-works/build.md.
+// Keeps `dist/` as new as the sources, in a clone of the repository. See
+// docs/how-it-works/build.md.
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, statSync, type Stats } from 'node:fs';
 import { join } from 'node:path';
@@ -18,7 +19,10 @@ const tools = [
   'tsconfig.json',
 ];
 
-/** The files and folders from which each part of `dist/` is built. The parts are built in this order. */
+/**
+ * The files and folders from which each part of `dist/` is built. The parts are built in this
+ * order.
+ */
 export const buildSources = {
   code: [...tools, 'src'],
   specs: [...tools, 'specs'],
@@ -32,7 +36,9 @@ export type BuildPart = keyof typeof buildSources;
 
 /** The record of a part's last build. */
 export interface BuildStamp {
-  /** A hash of the sizes and times of the sources. While it stays the same, they needn't be read. */
+  /**
+   * A hash of the sizes and times of the sources. While it stays the same, they needn't be read.
+   */
   readonly times: string;
   /** A hash of the contents of the sources. */
   readonly contents: string;
@@ -41,8 +47,8 @@ export interface BuildStamp {
 }
 
 /**
- * Builds those of the parts that are missing or stale, and says so on stderr. An installed package has no sources, so
- * there this function does nothing.
+ * Builds those of the parts that are missing or stale, and says so on stderr. An installed package
+ * has no sources, so there this function does nothing.
  *
  * @throws FaultlineError `FL603` if the build fails.
  */
@@ -59,7 +65,8 @@ export async function updateBuild(...parts: readonly BuildPart[]): Promise<void>
     );
   });
   if (failure === undefined) return;
-  // This import is dynamic, so that the command can still rebuild `dist/` after an edit has broken that module.
+  // This import is dynamic, so that the command can still rebuild `dist/` after an edit has broken
+  // that module.
   const { FaultlineError } = await import('../base/errors.ts');
   throw new FaultlineError(
     'FL603',
@@ -98,7 +105,9 @@ function readStamp(part: BuildPart): BuildStamp | undefined {
 /** Files by their paths from the root of the clone. */
 type SourceFiles = ReadonlyMap<string, Stats>;
 
-/** Matches the files that don't affect the build: tests, pages, and the temporary files of editors. */
+/**
+ * Matches the files that don't affect the build: tests, pages, and the temporary files of editors.
+ */
 const unbuilt = /^\.|~$|\.md$|\.test(?:-d)?\.tsx?$/;
 
 function listSources(part: BuildPart): SourceFiles {
@@ -115,7 +124,10 @@ function listSources(part: BuildPart): SourceFiles {
   return files;
 }
 
-/** Hashes the sizes and times of files. It includes `ctime`, because tools such as `cp -p` preserve `mtime`. */
+/**
+ * Hashes the sizes and times of files. It includes `ctime`, because tools such as `cp -p` preserve
+ * `mtime`.
+ */
 function hashTimes(files: SourceFiles): string {
   let text = '';
   for (const [path, { size, mtimeMs, ctimeMs }] of files) {

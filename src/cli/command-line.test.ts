@@ -6,7 +6,8 @@ import { failureText } from './failure.ts';
 import { listOptions } from './options/declaration.ts';
 import { flagOf } from './options/options.ts';
 
-// model-tests/interfaces/cli/bad-words.long.test.ts shows that such a message goes to stderr, with exit code 2.
+// model-tests/interfaces/cli/bad-words.long.test.ts shows that such a message goes to stderr, with
+// exit code 2.
 const refused = [
   {
     line: 'check paxoss-with-nothing-near',

@@ -73,7 +73,10 @@ export async function parseCommandLine(argv: readonly string[]): Promise<Chosen>
   };
 }
 
-/** Runs a command here, or in a guarded process if it has to call a function of the user's to get a machine. */
+/**
+ * Runs a command here, or in a guarded process if it has to call a function of the user's to get a
+ * machine.
+ */
 async function runCommand(command: Command, given: AnyInput): Promise<ExitCode> {
   const { written, argv } = given;
   const needsNetwork = ['lab', 'run'].includes(command.name) || written.cluster !== undefined;
@@ -137,7 +140,8 @@ function refusalOf(error: unknown): FaultlineError | undefined {
 /**
  * Parses a command line as a command reads it, or as `faultline` itself does.
  *
- * @param parameters - The spec's parameters. An option with the same name as one of them must be written as `--option:name`.
+ * @param parameters - The spec's parameters. An option with the same name as one of them must be
+ *   written as `--option:name`.
  */
 function parseFor(
   command: Command | undefined,
@@ -148,7 +152,8 @@ function parseFor(
   const own = (command === undefined ? [] : listOptions(command))
     .filter(([, { value }]) => value === undefined)
     .map(([name]) => name);
-  // `--all` is a switch only together with `--help`. Otherwise it can only be a parameter of the spec.
+  // `--all` is a switch only together with `--help`. Otherwise it can only be a parameter of the
+  // spec.
   const isHelp = argv.some((word) => ['help', '--help', '-h'].includes(word));
   const switches = new Set([
     ...(isHelp ? ['help', 'all'] : ['help']),
@@ -275,7 +280,10 @@ function inputOf(
   };
 }
 
-/** Finds the parameter of a spec that a typed option means. A parameter may have a hyphen, such as `phase1-quorum`. */
+/**
+ * Finds the parameter of a spec that a typed option means. A parameter may have a hyphen, such as
+ * `phase1-quorum`.
+ */
 function findParameter(parameters: readonly string[], typed: string): string | undefined {
   return parameters.includes(typed) ? typed : parameters.find((name) => camelCase(name) === typed);
 }

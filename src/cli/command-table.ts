@@ -60,7 +60,10 @@ export const commandGroups: Readonly<Record<string, readonly Command[]>> = {
 /** Every command, in the order of the help. */
 export const commands: readonly Command[] = Object.values(commandGroups).flat();
 
-/** Pairs a command's declaration with its code. The types ensure that the code reads only the declared options. */
+/**
+ * Pairs a command's declaration with its code. The types ensure that the code reads only the
+ * declared options.
+ */
 function withCode<Declaration extends CommandDeclaration>(
   declaration: Declaration,
   load: () => Promise<CommandRun<InputOf<Declaration>>>,

@@ -36,7 +36,8 @@ export function coverageFile(given: CommandInput<{ coverage: string }>): Coverag
 /**
  * Reads all records of a file.
  *
- * @throws FaultlineError `FL604` if it can't be read; `FL501` or `FL502` for an invalid line, or if there is none.
+ * @throws FaultlineError `FL604` if it can't be read; `FL501` or `FL502` for an invalid line, or if
+ *   there is none.
  */
 export function readCoverage(path: string): readonly CoverageRecord[] {
   let text: string;

@@ -14,11 +14,17 @@ export interface LogFiles {
   readonly leftOut: readonly string[];
 }
 
-/** A log, perhaps rotated by number or date, and compressed: `app.log.2.gz`, `app-2026-12-21.log`, `app.log-20261221`. */
+/**
+ * A log, perhaps rotated by number or date, and compressed: `app.log.2.gz`, `app-2026-12-21.log`,
+ * `app.log-20261221`.
+ */
 const logName =
   /\.(?:ndjson|jsonl|log)(?:[-._](?:old|\d[-\d._:tz]*))?(?:\.(?:gz|br|zstd?|xz|bz2|zip|lz4))?$/i;
 
-/** Matches the name of a log service's JSON export. If there are other logs, such a file is more likely a configuration or a copy. */
+/**
+ * Matches the name of a log service's JSON export. If there are other logs, such a file is more
+ * likely a configuration or a copy.
+ */
 const exportName = /\.json(?:\.(?:gz|br|zstd?|xz|bz2|zip|lz4))?$/i;
 
 /** The end of the name of a log that has to be decompressed first. */
@@ -77,12 +83,17 @@ export interface LogOverview {
   readonly processes: ReadonlySet<string>;
   /** The places of lines that a crash has cut off. */
   readonly cutLines: readonly string[];
-  /** The compressed files that end early, or have more data after the end of the compressed part. */
+  /**
+   * The compressed files that end early, or have more data after the end of the compressed part.
+   */
   readonly cutFiles: readonly string[];
   readonly emptyFiles: readonly string[];
 }
 
-/** Callbacks for truncated input: `line` gets the place of a truncated line, and `file` is called for truncated compressed data. */
+/**
+ * Callbacks for truncated input: `line` gets the place of a truncated line, and `file` is called
+ * for truncated compressed data.
+ */
 interface OnCut {
   readonly line?: (place: string) => void;
   readonly file?: () => void;
@@ -91,7 +102,8 @@ interface OnCut {
 /**
  * Reads all logs, and finds out which continue each other: those with events of the same process.
  *
- * @throws FaultlineError `FL705` for an invalid line or a file that is cut off before its first event, `FL604` for a file that can't be read.
+ * @throws FaultlineError `FL705` for an invalid line or a file that is cut off before its first
+ *   event, `FL604` for a file that can't be read.
  */
 export async function overviewOf(files: readonly string[]): Promise<LogOverview> {
   const kinds = new Set<LoggedEvent['kind']>();
@@ -110,7 +122,8 @@ export async function overviewOf(files: readonly string[]): Promise<LogOverview>
       isEmpty = false;
       kinds.add(event.kind);
       processes.add(event.process);
-      // A `crashed` event doesn't show which process wrote this file, because another program may have logged it.
+      // A `crashed` event doesn't show which process wrote this file, because another program may
+      // have logged it.
       if (event.kind !== 'crashed') of.add(event.process);
       time ??= timeOf(event);
     }
@@ -154,7 +167,10 @@ function inOrder(files: readonly DatedFile[]): readonly string[] {
     .map(({ file }) => file);
 }
 
-/** The oldest first: by date, then by number, of which the highest is the oldest. The file without either is the newest. */
+/**
+ * The oldest first: by date, then by number, of which the highest is the oldest. The file without
+ * either is the newest.
+ */
 function compareNames(one: string, other: string): number {
   const left = rotationOf(one);
   const right = rotationOf(other);
@@ -184,7 +200,10 @@ function timeOf(event: object): number | undefined {
   return typeof time === 'number' && Number.isFinite(time) ? time : undefined;
 }
 
-/** Reads the events of several series of log files. It alternates between the series line by line, because their clocks may differ. */
+/**
+ * Reads the events of several series of log files. It alternates between the series line by line,
+ * because their clocks may differ.
+ */
 export async function* readLogEvents(
   series: readonly (readonly string[])[],
 ): AsyncGenerator<LogEntry> {
@@ -299,7 +318,10 @@ function tooLong(file: string): FaultlineError {
   );
 }
 
-/** The first bytes of compressed files that can't be read here, and the commands that decompress them. */
+/**
+ * The first bytes of compressed files that can't be read here, and the commands that decompress
+ * them.
+ */
 const compressed = [
   { start: '28b52ffd', command: 'unzstd' },
   { start: 'fd377a58', command: 'unxz' },
@@ -327,11 +349,13 @@ async function* bytesOf(file: string, onCut: OnCut): AsyncGenerator<Uint8Array> 
   try {
     yield* pipeline(createReadStream(file), decompressor, () => undefined);
   } catch (error) {
-    // `Z_BUF_ERROR` only means that the file ends early, because the program that compressed it was stopped.
+    // `Z_BUF_ERROR` only means that the file ends early, because the program that compressed it was
+    // stopped.
     if ((error as NodeJS.ErrnoException).code !== 'Z_BUF_ERROR') throw error;
     return onCut.file?.();
   }
-  // Node stops without an error at zeros after a gzip stream, and at anything after a Brotli stream.
+  // Node stops without an error at zeros after a gzip stream, and at anything after a Brotli
+  // stream.
   for await (const rest of createReadStream(file, { start: decompressor.bytesWritten })) {
     if ((rest as Buffer).some((byte) => byte !== 0)) return onCut.file?.();
   }

@@ -3,7 +3,10 @@ import { FaultlineError } from '../base/errors.ts';
 
 /** The exit codes of `faultline`. The help and the reference list the same ones. */
 export const exitCodes = {
-  /** Every property has its expected verdict, possibly in bounds, or walks found no unexpected violation. */
+  /**
+   * Every property has its expected verdict, possibly in bounds, or walks found no unexpected
+   * violation.
+   */
   holds: 0,
   /** A property is violated. */
   violated: 1,
@@ -20,7 +23,10 @@ export const exitCodes = {
 /** One of {@link exitCodes}. */
 export type ExitCode = (typeof exitCodes)[keyof typeof exitCodes];
 
-/** The signals that end a command. Windows has SIGINT for Ctrl-C and SIGHUP for a closed console, and never sends SIGTERM. */
+/**
+ * The signals that end a command. Windows has SIGINT for Ctrl-C and SIGHUP for a closed console,
+ * and never sends SIGTERM.
+ */
 export const endingSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 let hasResult = false;
@@ -31,8 +37,8 @@ export function isEnding(): boolean {
 }
 
 /**
- * Exits the program once everything is printed, even if a spec has left a timer, a server or an actor running. Exit
- * handlers of a spec can't change the exit code.
+ * Exits the program once everything is printed, even if a spec has left a timer, a server or an
+ * actor running. Exit handlers of a spec can't change the exit code.
  */
 export async function endWhenPrinted(code: ExitCode): Promise<never> {
   // A promise rejected in the meantime is reported now, and exits the program with an error.
@@ -55,8 +61,8 @@ export function endAtOnce(code: ExitCode): never {
 }
 
 /**
- * From now on, ends the program when its output cannot be written: silently if the reader has closed the
- * pipe, with an error if, for example, the disk is full.
+ * From now on, ends the program when its output cannot be written: silently if the reader has
+ * closed the pipe, with an error if, for example, the disk is full.
  */
 export function endOnLostOutput(): void {
   for (const stream of [process.stdout, process.stderr]) {

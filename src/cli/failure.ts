@@ -65,7 +65,10 @@ function errorText(
   return lines.join('\n');
 }
 
-/** The first line of a stack that is neither Node's nor a package's nor Faultline's, as ` (spec.ts:3:5)`. Empty if there is none. */
+/**
+ * The first line of a stack that is neither Node's nor a package's nor Faultline's, as
+ * ` (spec.ts:3:5)`. Empty if there is none.
+ */
 export function errorPlace({ stack }: { readonly stack?: string | undefined }): string {
   const found = stackFrames(stack).find(
     ({ file }) => !/[\\/]node_modules[\\/]/.test(file) && !file.startsWith(ownFolder),

@@ -36,7 +36,8 @@ export class FollowedRun {
 
   /**
    * @param path - The log. It is overwritten once a process has started.
-   * @param options - `isWatched`: whether anything shows the steps. They take more time than everything else.
+   * @param options - `isWatched`: whether anything shows the steps. They take more time than
+   *   everything else.
    */
   constructor(
     model: Model,
@@ -67,7 +68,10 @@ export class FollowedRun {
     return this.#reference.record(this.#reference.start(0));
   }
 
-  /** Whether a chart or a property has read the real clock. Then only the log can repeat the run: a trace has no such times. */
+  /**
+   * Whether a chart or a property has read the real clock. Then only the log can repeat the run: a
+   * trace has no such times.
+   */
   get readsClock(): boolean {
     return this.#follower.readsClock;
   }
@@ -79,11 +83,15 @@ export class FollowedRun {
     );
   }
 
-  /** Processes the next event. Returns the corresponding steps of the protocol, if anything shows them. */
+  /**
+   * Processes the next event. Returns the corresponding steps of the protocol, if anything shows
+   * them.
+   */
   take(event: LoggedEvent): readonly TraceStep[] {
     if (this.isOver) return [];
     this.#waiting.push(`${JSON.stringify({ at: new Date().toISOString(), ...event })}\n`);
-    // Don't overwrite an earlier log for a crash that comes first: it means that the process failed to load.
+    // Don't overwrite an earlier log for a crash that comes first: it means that the process failed
+    // to load.
     if (this.#file !== undefined || event.kind !== 'crashed') this.#flush();
     this.tally.add(event);
     const actions = this.#follower.take(event);
@@ -114,7 +122,8 @@ export class FollowedRun {
   /**
    * Waits until the log is written.
    *
-   * @throws FaultlineError `FL604` if it can't be written, unless something else is wrong, which matters more.
+   * @throws FaultlineError `FL604` if it can't be written, unless something else is wrong, which
+   *   matters more.
    */
   async close(): Promise<void> {
     this.#follower.end();

@@ -30,13 +30,15 @@ export function growthHint(
       const growth = findGrowth();
       const grownSince = (then: ReadonlyMap<string, number>) =>
         growth.filter(({ what, most }) => most > (then.get(what) ?? most));
-      // Only warn if something has grown since the last look. If all growth has stopped, the search will end.
+      // Only warn if something has grown since the last look. If all growth has stopped, the search
+      // will end.
       const goesOn = grownSince(before).length > 0;
       before = new Map(growth.map(({ what, most }) => [what, most]));
       for (const { what, most } of growth) if (!first.has(what)) first.set(what, most);
       if (passedMs < afterMs || !goesOn) return;
       isTold = true;
-      // Report everything that has grown since the start: a counter may be the cause, although it last grew before the messages that contain it.
+      // Report everything that has grown since the start: a counter may be the cause, although it
+      // last grew before the messages that contain it.
       tell(grownSince(first));
     },
   };

@@ -12,7 +12,8 @@ guard.isSecondRun = reason === 'second run';
 guard.isForFactory = reason !== 'project';
 forwardCommandFiles();
 
-// A terminal sends Ctrl-C to both processes, and `kill` only reaches the parent. The parent handles a second signal.
+// A terminal sends Ctrl-C to both processes, and `kill` only reaches the parent. The parent handles
+// a second signal.
 let isInterrupted = false;
 for (const name of endingSignals) {
   process.on(name, () => {

@@ -95,7 +95,9 @@ function parameterHelp({ title, parameters }: Protocol): readonly string[] {
   return rows.length === 0 ? [] : ['', `Parameters of ${title}`, ...columns(rows)];
 }
 
-/** An option as it is written for a spec: under its second name if a parameter has the first one. */
+/**
+ * An option as it is written for a spec: under its second name if a parameter has the first one.
+ */
 function flagsOf(
   name: string,
   { short, prefix, value }: OptionDeclaration,

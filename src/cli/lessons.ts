@@ -17,8 +17,10 @@ export interface FoundLesson {
 /**
  * Finds a lesson.
  *
- * @param name - The id of a bundled lesson, or the path of a file that exports a lesson, or `path#id`.
- * @throws FaultlineError `FL602` if there is none, `FL603` if the file has no protocol or several lessons.
+ * @param name - The id of a bundled lesson, or the path of a file that exports a lesson, or
+ *   `path#id`.
+ * @throws FaultlineError `FL602` if there is none, `FL603` if the file has no protocol or several
+ *   lessons.
  */
 export async function findLesson(name: string): Promise<FoundLesson> {
   if (!/[.\\/]/.test(name)) return bundledLesson(name);

@@ -7,14 +7,18 @@ export interface EventText {
   readonly place: string;
 }
 
-/** The limit for a line or an event, in characters. Parsing it takes several times its size in memory. */
+/**
+ * The limit for a line or an event, in characters. Parsing it takes several times its size in
+ * memory.
+ */
 export const eventLengthMax = 128_000_000;
 
 /**
  * The elements of a log that is one JSON array. Only one of them is in memory at a time.
  *
  * @param chunks - The text of the file, for which {@link startsArray} is true.
- * @throws FaultlineError `FL705` if the array is cut off, is followed by more text, or has an element that is not JSON.
+ * @throws FaultlineError `FL705` if the array is cut off, is followed by more text, or has an
+ *   element that is not JSON.
  */
 export async function* arrayElements(
   file: string,

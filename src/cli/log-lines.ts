@@ -1,17 +1,25 @@
 /** What a line of a log contains. */
 export interface LineContent {
-  /** The texts of its whole JSON values, in order. A logger may have left out the line ends between them. */
+  /**
+   * The texts of its whole JSON values, in order. A logger may have left out the line ends between
+   * them.
+   */
   readonly values: readonly string[];
-  /** Where an object breaks off: before another event, or at the end of the line. Undefined if none does. */
+  /**
+   * Where an object breaks off: before another event, or at the end of the line. Undefined if none
+   * does.
+   */
   readonly cut: 'inside' | 'end' | undefined;
   /** Whether the line also has text that doesn't begin a JSON object. */
   readonly hasText: boolean;
 }
 
 /**
- * Splits a line of a log into JSON objects. A process that a crash has cut off continues on the same line when it restarts.
+ * Splits a line of a log into JSON objects. A process that a crash has cut off continues on the
+ * same line when it restarts.
  *
- * Cost: one pass over the line, and one more for each cut, up to {@link passesMax}. What is left then counts as text.
+ * Cost: one pass over the line, and one more for each cut, up to {@link passesMax}. What is left
+ * then counts as text.
  */
 export function splitLogLine(line: string): LineContent {
   if (parsed(line) !== undefined) return { values: [line], cut: undefined, hasText: false };
@@ -39,7 +47,10 @@ export function splitLogLine(line: string): LineContent {
   return { values, cut, hasText: false };
 }
 
-/** The maximum number of passes over a line. Each unclosed brace costs one pass. Lines up to `shortLength` may take more. */
+/**
+ * The maximum number of passes over a line. Each unclosed brace costs one pass. Lines up to
+ * `shortLength` may take more.
+ */
 const passesMax = 16;
 const shortLength = 1_000_000;
 

@@ -4,8 +4,9 @@ import { FaultlineError } from '../base/errors.ts';
 const oldestNode = 26;
 
 /**
- * Rejects an older Node, before a module fails to load on it. Also rejects Bun and Deno: they lack the inspector, the
- * module hooks and the stack traces with which Faultline loads a file and blocks its side effects.
+ * Rejects an older Node, before a module fails to load on it. Also rejects Bun and Deno: they lack
+ * the inspector, the module hooks and the stack traces with which Faultline loads a file and blocks
+ * its side effects.
  *
  * @throws FaultlineError `FL608`.
  */

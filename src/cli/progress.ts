@@ -10,7 +10,10 @@ import type { Output } from './terminal.ts';
 import { endingSignals } from './exit.ts';
 
 const redrawMs = 200;
-/** The interval of progress lines in a log: often enough for CI services that cancel silent jobs, and rare enough for their logs. */
+/**
+ * The interval of progress lines in a log: often enough for CI services that cancel silent jobs,
+ * and rare enough for their logs.
+ */
 const logEveryMs = 60_000;
 
 /** The progress line of a check. */
@@ -22,9 +25,11 @@ export interface ProgressLine<Shown> {
 }
 
 /**
- * A progress line: on a terminal it is redrawn in place; anything else gets a new line once a minute.
+ * A progress line: on a terminal it is redrawn in place; anything else gets a new line once a
+ * minute.
  *
- * @param textOf - Formats the progress after this many seconds. A terminal shows several lines below each other.
+ * @param textOf - Formats the progress after this many seconds. A terminal shows several lines
+ *   below each other.
  */
 export function progressLine<Shown>(
   stream: Output,
@@ -139,7 +144,10 @@ export interface Visible<Progress> extends Pick<Interruption, 'signal'> {
 /** How often a command can react to a signal. */
 const pauseEveryMs = 50;
 
-/** A command only listens for signals after this time. Before that, little work is lost if a signal simply ends the process, and small checks save the cost of listening. */
+/**
+ * A command only listens for signals after this time. Before that, little work is lost if a signal
+ * simply ends the process, and small checks save the cost of listening.
+ */
 const listenAfterMs = 300;
 
 /** Runs a function with a progress line, until it ends or a signal such as Ctrl-C arrives. */
@@ -171,19 +179,26 @@ export async function withProgress<Progress, Result>(
 
 /** Lets a signal end a long command early, with the results so far. */
 export interface Interruption {
-  /** Aborted by the first SIGINT, SIGTERM or SIGHUP after `listen`. A later one exits the process immediately. */
+  /**
+   * Aborted by the first SIGINT, SIGTERM or SIGHUP after `listen`. A later one exits the process
+   * immediately.
+   */
   readonly signal: { readonly aborted: boolean };
-  /** Call this regularly while the main thread is responsive. Until the first call, signals exit the process. */
+  /**
+   * Call this regularly while the main thread is responsive. Until the first call, signals exit the
+   * process.
+   */
   readonly listen: () => void;
   /** Restores the default handling of signals. Resolves when nothing watches them any more. */
   readonly stop: () => Promise<void>;
 }
 
 /**
- * Creates an {@link Interruption} that works even if a guard never returns and blocks the main thread.
+ * Creates an {@link Interruption} that works even if a guard never returns and blocks the main
+ * thread.
  *
- * A listener on a blocked main thread never runs, and would keep even a second Ctrl-C from exiting the process.
- * Therefore a worker waits for SIGINT, which `node:vm` allows in any thread.
+ * A listener on a blocked main thread never runs, and would keep even a second Ctrl-C from exiting
+ * the process. Therefore a worker waits for SIGINT, which `node:vm` allows in any thread.
  *
  * Cost: 20 ms of processor time in the first call of `listen` (2 cores).
  */

@@ -4,7 +4,9 @@ export const signalFields = {
   stage: 0,
   /** How often the main thread has shown that it is responsive. */
   heartbeats: 1,
-  /** 1 once the thread has used the inspector: only then is it worth the time to wait for its end. */
+  /**
+   * 1 once the thread has used the inspector: only then is it worth the time to wait for its end.
+   */
   hasInspected: 2,
 } as const;
 

@@ -1,9 +1,10 @@
 /*
- * The thread that waits for signals. SIGINT interrupts its script, and from then on exits the process.
+ * The thread that waits for signals. SIGINT interrupts its script, and from then on exits the
+ * process.
  *
- * A thread can't receive SIGTERM and SIGHUP. If the main thread is blocked for ten seconds, they exit the process again:
- * its listeners are removed through the inspector, which can reach a busy thread. This thread never waits with an open
- * session.
+ * A thread can't receive SIGTERM and SIGHUP. If the main thread is blocked for ten seconds, they
+ * exit the process again: its listeners are removed through the inspector, which can reach a busy
+ * thread. This thread never waits with an open session.
  */
 import { runInThisContext } from 'node:vm';
 import { workerData } from 'node:worker_threads';
@@ -23,7 +24,10 @@ if (watchFor(10_000)) {
   });
 }
 
-/** Waits for SIGINT, for the command's end, or until the main thread is silent for so long. Returns whether it was silent. */
+/**
+ * Waits for SIGINT, for the command's end, or until the main thread is silent for so long. Returns
+ * whether it was silent.
+ */
 function watchFor(silenceMs: number): boolean {
   // Only a script of `node:vm` can be interrupted.
   Object.assign(globalThis, { wait: () => waitForSilence(silenceMs) });

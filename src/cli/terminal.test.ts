@@ -17,7 +17,10 @@ it('prints nothing that a terminal or GitHub would obey', () => {
   );
 });
 
-/** They move the cursor, print what a spec itself prints, or run before the build is current or while the program ends. */
+/**
+ * They move the cursor, print what a spec itself prints, or run before the build is current or
+ * while the program ends.
+ */
 const others = [
   'main.ts',
   'clone-build.ts',

@@ -13,8 +13,8 @@ export type Output = Pick<NodeJS.WriteStream, 'write'> & {
 const colored = new WeakSet<Output>();
 
 /**
- * Prints a text with its control characters escaped, except for Faultline's own colors. Everything that people read goes through
- * this function, because anything in it may come from a user's file.
+ * Prints a text with its control characters escaped, except for Faultline's own colors. Everything
+ * that people read goes through this function, because anything in it may come from a user's file.
  *
  * @returns Whether the stream can take more.
  */

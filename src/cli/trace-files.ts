@@ -64,8 +64,8 @@ export interface Saving {
 }
 
 /**
- * Saves each counterexample and witness of a check as a file. Traces that are too long for another program's format are
- * saved only as JSON.
+ * Saves each counterexample and witness of a check as a file. Traces that are too long for another
+ * program's format are saved only as JSON.
  *
  * @throws FaultlineError `FL604` if a file can't be written.
  */
@@ -107,7 +107,10 @@ function textToReplace(path: string): string | undefined {
   return existsSync(path) && statSync(path).isFile() ? readFileSync(path, 'utf8') : undefined;
 }
 
-/** Saves a picture or a page beside its trace. Users may edit such files, so an existing file is only replaced if its hash is on record. */
+/**
+ * Saves a picture or a page beside its trace. Users may edit such files, so an existing file is
+ * only replaced if its hash is on record.
+ */
 async function saveExport(path: string, extension: string, content: Text): Promise<void> {
   const { filesManifest, Manifest } = await import('../docgen/manifest.ts');
   const { textHash } = await import('../docgen/text-files.ts');
@@ -140,7 +143,10 @@ export interface Report {
   readonly argv?: readonly string[];
 }
 
-/** Saves the traces that `--save` asks for, and prints a result with the commands that repeat its violation. */
+/**
+ * Saves the traces that `--save` asks for, and prints a result with the commands that repeat its
+ * violation.
+ */
 export async function saveAndPrint(
   result: Established,
   given: CommandInput<{ save: string }>,
@@ -157,10 +163,11 @@ export async function saveAndPrint(
 }
 
 /**
- * Lists the commands that reproduce a violation, and the link to it. Each command is one line, however long, because
- * people paste it into any shell.
+ * Lists the commands that reproduce a violation, and the link to it. Each command is one line,
+ * however long, because people paste it into any shell.
  *
- * @param given - The command line, the folder with the saved traces, if any, and the spec as the user typed it.
+ * @param given - The command line, the folder with the saved traces, if any, and the spec as the
+ *   user typed it.
  * @returns Undefined if nothing is violated.
  */
 export function replayHint(
@@ -215,8 +222,8 @@ export function inShell(argv: readonly string[]): string {
 }
 
 /**
- * The path of a saved trace, without an extension. Variants of a protocol often have the same id: the traces of each file
- * but the first are named after it, too.
+ * The path of a saved trace, without an extension. Variants of a protocol often have the same id:
+ * the traces of each file but the first are named after it, too.
  */
 function tracePath(
   folder: string,
@@ -310,7 +317,8 @@ export function themeOf(given: CommandInput<{ theme: Theme }>, format: string): 
 /**
  * Reads a trace file, and replays it.
  *
- * @throws FaultlineError `FL604` if it can't be read, `FL501` to `FL503` if it isn't a trace of this protocol.
+ * @throws FaultlineError `FL604` if it can't be read, `FL501` to `FL503` if it isn't a trace of
+ *   this protocol.
  */
 export function savedTrace(path: string, protocol: Protocol): Promise<Trace> {
   return aboutFile(path, async () => replayTrace(protocol, await traceFromJson(readText(path))));
@@ -349,7 +357,10 @@ export function readText(path: string): string {
   }
 }
 
-/** The number of characters per write. Writing each line separately would take longer than everything else. */
+/**
+ * The number of characters per write. Writing each line separately would take longer than
+ * everything else.
+ */
 const chunkLength = 2 ** 16;
 
 /**

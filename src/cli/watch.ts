@@ -14,8 +14,8 @@ import { findSpec, splitSpec } from './load/specs.ts';
 import { clearScreen, writeOut } from './terminal.ts';
 
 /**
- * Whether a command line asks to watch. If the protocol has a parameter called `watch`, `--watch` is the parameter, and
- * `--option:watch` the option.
+ * Whether a command line asks to watch. If the protocol has a parameter called `watch`, `--watch`
+ * is the parameter, and `--option:watch` the option.
  */
 export async function asksToWatch(typed: CheckInput): Promise<boolean> {
   if (typed.written.watch === undefined || typed.written.watch.value === false) return false;
@@ -26,15 +26,18 @@ export async function asksToWatch(typed: CheckInput): Promise<boolean> {
   return !isParameter && typed.options.watch === true;
 }
 
-/** How often the files are looked at. A change counts once two looks agree: editors write in several steps. */
+/**
+ * How often the files are looked at. A change counts once two looks agree: editors write in several
+ * steps.
+ */
 const lookEveryMs = 40;
 
 /**
- * Runs a check now and whenever its file has changed, or one that it imports. A new version ends the check of the last
- * one. Never returns: a signal ends the command.
+ * Runs a check now and whenever its file has changed, or one that it imports. A new version ends
+ * the check of the last one. Never returns: a signal ends the command.
  *
- * Each check has a process of its own, so a spec can't disturb the next version. The process is started ahead: a small
- * protocol then has its result 0.2 s after it was saved.
+ * Each check has a process of its own, so a spec can't disturb the next version. The process is
+ * started ahead: a small protocol then has its result 0.2 s after it was saved.
  *
  * @throws FaultlineError `FL601` for a bundled spec.
  */
@@ -80,7 +83,10 @@ function startCheck(argv: readonly string[]): ChildProcess {
   });
 }
 
-/** Calls `check` now and after each change. The files are known by then, so that no change falls in between. */
+/**
+ * Calls `check` now and after each change. The files are known by then, so that no change falls in
+ * between.
+ */
 async function watchFiles(typed: CheckInput, check: () => void): Promise<never> {
   const file = resolve(splitSpec(typed.argument).path);
   const events = typed.options.events;

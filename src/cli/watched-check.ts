@@ -1,4 +1,5 @@
-// The program of a process that `check --watch` starts before it is needed: it loads everything, then waits for a change.
+// The program of a process that `check --watch` starts before it is needed: it loads everything,
+// then waits for a change.
 import './commands/check.ts';
 import './load/import-file.ts';
 import './load/interference.ts';

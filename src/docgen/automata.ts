@@ -14,7 +14,10 @@ import { fileName, type Study } from './study.ts';
 export const automataLegend =
   'A process rests in these states. An arrow says what it receives, and after the slash what it sends:';
 
-/** The limit on states for the search that finds the automata. That search can't be interrupted, so it must be short. */
+/**
+ * The limit on states for the search that finds the automata. That search can't be interrupted, so
+ * it must be short.
+ */
 const statesMax = 200_000;
 
 /**
@@ -43,7 +46,10 @@ export async function automataFigures(
   return pictures.length === 0 ? undefined : joined(automataLegend, ...pictures);
 }
 
-/** The steps of the model that some options of `draw` choose. A size whose search has ended isn't searched again. */
+/**
+ * The steps of the model that some options of `draw` choose. A size whose search has ended isn't
+ * searched again.
+ */
 export function chosenSteps(
   protocol: Protocol,
   options: readonly string[],
@@ -56,7 +62,10 @@ export function chosenSteps(
   );
 }
 
-/** The explored steps of the size with the most kinds of steps. It prefers sizes without options whose search has finished. */
+/**
+ * The explored steps of the size with the most kinds of steps. It prefers sizes without options
+ * whose search has finished.
+ */
 function richestSteps(protocol: Protocol, { steps }: Study): ExploredSteps | undefined {
   const isCore = ({ model }: ExploredSteps) => optionsIn(protocol, model.parameters).length === 0;
   return steps.toSorted(

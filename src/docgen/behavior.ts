@@ -9,11 +9,12 @@ import {
 } from '../engine/functions/function-source.ts';
 
 /**
- * The syntax tree of a bundled spec as text, without its prose: the sentences, citations and looks that no search reads.
- * Specs with equal texts have equal results.
+ * The syntax tree of a bundled spec as text, without its prose: the sentences, citations and looks
+ * that no search reads. Specs with equal texts have equal results.
  *
- * Only its position in a call of Faultline or XState makes a value prose. A `title` in a context is behavior, and so is
- * every doubtful case: a field that the spec reads, an object that has a second use, or code that runs at load time.
+ * Only its position in a call of Faultline or XState makes a value prose. A `title` in a context is
+ * behavior, and so is every doubtful case: a field that the spec reads, an object that has a second
+ * use, or code that runs at load time.
  */
 export function behaviorOf(code: string): string {
   const bundle = parseBundle(code);
@@ -29,10 +30,16 @@ export function behaviorOf(code: string): string {
 
 type Identifier = Extract<SyntaxNode, { type: 'Identifier' }>;
 
-/** The locations of prose in a value. A string names the field that holds the prose, and the key `*` stands for every key. */
+/**
+ * The locations of prose in a value. A string names the field that holds the prose, and the key `*`
+ * stands for every key.
+ */
 type Layout = string | { [key: string]: Layout };
 
-/** The name of a field or the declaration of a variable that counts as behavior, whatever its position. */
+/**
+ * The name of a field or the declaration of a variable that counts as behavior, whatever its
+ * position.
+ */
 type Doubtful = string | Identifier;
 
 const fields = (...names: readonly string[]): Record<string, Layout> =>
@@ -149,7 +156,8 @@ function findProse(bundle: Bundle, doubtful: ReadonlySet<Doubtful>): FoundProse 
     const layout = calls.find(([pattern]) => pattern.test(origin))?.[1];
     if (layout === undefined) continue;
     visitArguments(node.arguments, layout);
-    // Notes are optional, so adding a first citation to a property adds an argument, which must not count as behavior.
+    // Notes are optional, so adding a first citation to a property adds an argument, which must not
+    // count as behavior.
     const last = node.arguments.at(-1);
     const isEmpty =
       last?.type === 'ObjectExpression' && last.properties.every((one) => prose.has(one));
@@ -176,7 +184,8 @@ function originOf(bundle: Bundle, node: SyntaxNode, seen: readonly SyntaxNode[] 
   const { id, source, keys } = binding;
   if (bundle.reassigned.has(id)) return '?';
   if (typeof source === 'object') return [follow(source), ...keys].join('.');
-  // The variable may be destructured from a callback's parameter, as in `defineProtocol({ properties: ({ invariant }) => … })`.
+  // The variable may be destructured from a callback's parameter, as in
+  // `defineProtocol({ properties: ({ invariant }) => … })`.
   const [, field, , call] = tree.ancestorsOf(id).slice(2 * keys.length);
   const isTool =
     call?.type === 'CallExpression' &&
@@ -198,7 +207,10 @@ function isInert(bundle: Bundle, root: SyntaxNode): boolean {
     );
 }
 
-/** The nodes of the exports, of the statements with effects and of all that they refer to, without the prose. */
+/**
+ * The nodes of the exports, of the statements with effects and of all that they refer to, without
+ * the prose.
+ */
 function neededNodes(bundle: Bundle, prose: ReadonlySet<SyntaxNode>): ReadonlySet<SyntaxNode> {
   const { tree, statements, declarations } = bundle;
   const isDefinition = (node: SyntaxNode) =>
@@ -246,7 +258,10 @@ function* findDoubtful(
   }
 }
 
-/** Prints the needed nodes as text. It numbers the variables, because the bundler renames `log` to `log2` as soon as a look declares another `log`. */
+/**
+ * Prints the needed nodes as text. It numbers the variables, because the bundler renames `log` to
+ * `log2` as soon as a look declares another `log`.
+ */
 function printTree(
   { tree, imports, declarations }: Bundle,
   needed: ReadonlySet<SyntaxNode>,

@@ -103,7 +103,8 @@ export function writtenPages(
 /**
  * Returns the existing files if they are up to date.
  *
- * @returns The files and the number of their checks. Undefined if anything differs or is unknown; then generate them.
+ * @returns The files and the number of their checks. Undefined if anything differs or is unknown;
+ *   then generate them.
  *
  * Cost: each file is read once.
  */
@@ -119,8 +120,8 @@ export function unchangedFiles(
 }
 
 /**
- * Hashes a spec: its file and all its imports, including packages, after compilation, and the versions of its
- * dependencies. Specs with equal keys give equal checks.
+ * Hashes a spec: its file and all its imports, including packages, after compilation, and the
+ * versions of its dependencies. Specs with equal keys give equal checks.
  *
  * @param path - Absolute path of the file that exports the protocol.
  * @param versions - The other dependencies of the result, such as `faultline 0.1.0`.
@@ -128,7 +129,8 @@ export function unchangedFiles(
  */
 export async function contentKey(path: string, versions: readonly string[]): Promise<string> {
   const { outputFiles } = await build({
-    // The file is passed as stdin, because esbuild would read a star in an entry point's path as a glob.
+    // The file is passed as stdin, because esbuild would read a star in an entry point's path as a
+    // glob.
     stdin: {
       contents: decodeText(readFileSync(path)),
       sourcefile: path,
@@ -141,7 +143,8 @@ export async function contentKey(path: string, versions: readonly string[]): Pro
     platform: 'node',
     // Use the files of a package that Node runs, not those that it has for bundlers.
     conditions: [],
-    // Their versions identify Faultline and XState. A user's package may change without a new version.
+    // Their versions identify Faultline and XState. A user's package may change without a new
+    // version.
     external: ['#faultline', '#faultline/internal', 'xstate'],
     loader: { '.node': 'binary', '.wasm': 'binary' },
     plugins: [leaveOutChecker, leaveOutMissing],
@@ -168,7 +171,10 @@ function loaderOf(path: string): Loader {
   return loaders.get(extname(path).toLowerCase()) ?? 'jsx';
 }
 
-/** Leaves Faultline's own code out of the hash. The bundled specs stay in, because they can be edited in a clone. */
+/**
+ * Leaves Faultline's own code out of the hash. The bundled specs stay in, because they can be
+ * edited in a clone.
+ */
 const leaveOutChecker: Plugin = {
   name: 'leave out the checker',
   setup: (building) => {
@@ -179,7 +185,10 @@ const leaveOutChecker: Plugin = {
   },
 };
 
-/** Leaves missing packages out of the hash, because a spec can run without them, as with optional dependencies. */
+/**
+ * Leaves missing packages out of the hash, because a spec can run without them, as with optional
+ * dependencies.
+ */
 const leaveOutMissing: Plugin = {
   name: 'leave out what is missing',
   setup: (building) => {
@@ -195,8 +204,8 @@ const leaveOutMissing: Plugin = {
 const leaves = new Set(['cli', 'docgen', 'testing', 'runtime', 'lab']);
 
 /**
- * Hashes the checker's own files, because its results can change between two releases. XState is included by its
- * version.
+ * Hashes the checker's own files, because its results can change between two releases. XState is
+ * included by its version.
  *
  * @param folder - The folder to hash. Defaults to the checker's own.
  * @returns 64 hexadecimal digits.
@@ -209,7 +218,8 @@ export function toolKey(folder = ownFolder): string {
 }
 
 /**
- * Hashes the code that turns checks into pages. ELK, which lays out the charts, is included by its version.
+ * Hashes the code that turns checks into pages. ELK, which lays out the charts, is included by its
+ * version.
  *
  * @returns 64 hexadecimal digits.
  */

@@ -4,18 +4,23 @@ import { mostOf } from '../protocol/premises.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import type { CheckJson } from '../report/formats/check-json.ts';
 
-/** For each mutation that was tried, a size in which the mutation violates its property while the correct protocol satisfies it. `null` if no such size was found. */
+/**
+ * For each mutation that was tried, a size in which the mutation violates its property while the
+ * correct protocol satisfies it. `null` if no such size was found.
+ */
 export type CatchingSizes = Readonly<Record<string, string | null>>;
 
 /**
  * The model of a size with one bug, and with only the property that the bug should violate.
  *
- * `modelOf` would fill in the mutation's parameters wherever the size relies on a default, and so check another model than
- * the one that was verified. For the same reason, a bug in a chart or its durable data must show with the size's network,
- * faults and time. A mutation that changes nothing else keeps its own: it drops an assumption.
+ * `modelOf` would fill in the mutation's parameters wherever the size relies on a default, and so
+ * check another model than the one that was verified. For the same reason, a bug in a chart or its
+ * durable data must show with the size's network, faults and time. A mutation that changes nothing
+ * else keeps its own: it drops an assumption.
  *
  * @param size - Undefined for the default parameters.
- * @returns Undefined if the size doesn't ask for the property, or lacks a part that the mutation changes.
+ * @returns Undefined if the size doesn't ask for the property, or lacks a part that the mutation
+ *   changes.
  */
 export function mutatedSize(
   protocol: Protocol,
@@ -43,7 +48,10 @@ export function asking(protocol: Protocol, name: string): Protocol {
   return { ...protocol, properties: Object.fromEntries(properties), expectationsFor: () => ({}) };
 }
 
-/** Sorts sizes by how many of a mutation's parameters they fall short of, and then by their number of states. */
+/**
+ * Sorts sizes by how many of a mutation's parameters they fall short of, and then by their number
+ * of states.
+ */
 export function likeliestFirst<Size extends Pick<CheckJson, 'size' | 'distinctStates'>>(
   protocol: Protocol,
   mutation: string,
@@ -71,7 +79,10 @@ export function isVerifiedBy(
   return properties.some(({ name, verdict }) => name === property && verdict.startsWith('holds'));
 }
 
-/** The sizes that catch the mutations of a property, and the mutations that no size catches or that weren't tried. */
+/**
+ * The sizes that catch the mutations of a property, and the mutations that no size catches or that
+ * weren't tried.
+ */
 export function sizesCatching({ mutations }: Protocol, property: string, found: CatchingSizes) {
   const names = Object.keys(mutations).filter((name) => mutations[name]!.violates === property);
   const tried = names.filter((name) => Object.hasOwn(found, name));
@@ -82,7 +93,10 @@ export function sizesCatching({ mutations }: Protocol, property: string, found: 
   };
 }
 
-/** The mutations that put a bug into a protocol to violate a property. One that only sets parameters is just another model. */
+/**
+ * The mutations that put a bug into a protocol to violate a property. One that only sets parameters
+ * is just another model.
+ */
 export function bugsAgainst({ mutations }: Protocol, property: string): readonly string[] {
   return Object.entries(mutations).flatMap(([name, mutation]) => {
     const isBug = changesRoles(mutation) || changesAssumptions(mutation);
@@ -101,14 +115,20 @@ export function includesCatchingSize(model: Model, mutation: string, caughtIn: C
   );
 }
 
-/** Whether a model includes the one that a mutation declares. A bug may need its own network, faults or time, which no size has. */
+/**
+ * Whether a model includes the one that a mutation declares. A bug may need its own network, faults
+ * or time, which no size has.
+ */
 export function includesDeclaredModel(model: Model, mutation: string): boolean {
   const declared = model.protocol.mutations[mutation]!;
   if (changesRoles(declared) && changesAssumptions(declared)) return false;
   return includesModel(model, modelOf(model.protocol, { parameters: declared.parameters }));
 }
 
-/** Whether a model has at least the numbers and the faults of another one, and the same switches. It may add options. */
+/**
+ * Whether a model has at least the numbers and the faults of another one, and the same switches. It
+ * may add options.
+ */
 export function includesModel(model: Model, other: Model): boolean {
   const hasParameters = Object.entries(model.protocol.parameters).every(([name, parameter]) => {
     const value = model.parameters[name];

@@ -11,7 +11,10 @@ export interface Condition {
   readonly isMetBy: (model: Model) => boolean;
 }
 
-/** The parameters and faults on which a clause of a condition is evaluated. A model has them too, but is much more expensive to make. */
+/**
+ * The parameters and faults on which a clause of a condition is evaluated. A model has them too,
+ * but is much more expensive to make.
+ */
 interface Setting extends AllowedFaults {
   readonly parameters: ParameterValues;
 }
@@ -25,11 +28,12 @@ interface Clause {
 }
 
 /**
- * Finds a condition under which a spec expects a property to hold. It excludes every expected violation in the sizes,
- * and in all models that differ from a size in one or two parameters.
+ * Finds a condition under which a spec expects a property to hold. It excludes every expected
+ * violation in the sizes, and in all models that differ from a size in one or two parameters.
  *
  * @param models - One for each size.
- * @returns Undefined if no faults and options explain the violations, as when more processes are enough.
+ * @returns Undefined if no faults and options explain the violations, as when more processes are
+ *   enough.
  */
 export function derivedCondition(name: string, models: readonly Model[]): Condition | undefined {
   const failing = failingSettings(name, models);
@@ -75,7 +79,10 @@ function conditionText(clauses: readonly Clause[]): string {
   return `As long as ${inWords(required)}${exceptions}`;
 }
 
-/** The settings in which the spec expects a violation. Whether a setting makes a valid model with the property is only computed on demand. */
+/**
+ * The settings in which the spec expects a violation. Whether a setting makes a valid model with
+ * the property is only computed on demand.
+ */
 function failingSettings(name: string, models: readonly Model[]) {
   const { protocol } = models[0]!;
   const changes = Object.entries(protocol.parameters).flatMap(([key, parameter]) => {
@@ -128,7 +135,10 @@ function unlessRefused<Result>(make: () => Result): Result | undefined {
   }
 }
 
-/** The clause that rules out each fault, given the processes that can have it. Stronger clauses come first, so that they are dropped first. */
+/**
+ * The clause that rules out each fault, given the processes that can have it. Stronger clauses come
+ * first, so that they are dropped first.
+ */
 const absences = {
   crash: (who) => `no ${who} crashes`,
   partition: () => 'the network is not partitioned',

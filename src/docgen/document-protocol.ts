@@ -60,15 +60,24 @@ export interface DocumentOptions extends Omit<StudyOptions, 'known' | 'recorded'
   readonly versions: readonly string[];
   /** Whether to write the files. Otherwise they are only compared. */
   readonly writes: boolean;
-  /** Encloses each access to the output folder, which the command has to let past its guard. @internal */
+  /**
+   * Encloses each access to the output folder, which the command has to let past its guard.
+   * @internal
+   */
   readonly onDisk?: <Result>(access: () => Result) => Result;
-  /** Nothing is written before this resolves, so that several protocols write in a fixed order. @internal */
+  /**
+   * Nothing is written before this resolves, so that several protocols write in a fixed order.
+   * @internal
+   */
   readonly turn?: Promise<void>;
 }
 
 /** The result of documenting a protocol. */
 export interface DocumentResult {
-  /** The planned or written files. Empty after an interruption, which saves only the completed checks. */
+  /**
+   * The planned or written files. Empty after an interruption, which saves only the completed
+   * checks.
+   */
   readonly files: readonly PlannedFile[];
   /** The number of checks that were run, and of those that were cached. */
   readonly checked: number;
@@ -81,11 +90,12 @@ export interface DocumentResult {
 }
 
 /**
- * Checks a protocol in its sizes and mutations, unless the results are cached, and writes a page about it with
- * pictures.
+ * Checks a protocol in its sizes and mutations, unless the results are cached, and writes a page
+ * about it with pictures.
  *
- * @throws FaultlineError `FL103` for a size, `FL105` for a mutation that it does not have; `FL601` for a chart that is too large for a picture, `FL604` for a file that cannot be written, `FL605` for one that is in the way;
- * SpecError for an error in a chart or a property.
+ * @throws FaultlineError `FL103` for a size, `FL105` for a mutation that it does not have; `FL601`
+ *   for a chart that is too large for a picture, `FL604` for a file that cannot be written, `FL605`
+ *   for one that is in the way; SpecError for an error in a chart or a property.
  */
 export async function documentProtocol(options: DocumentOptions): Promise<DocumentResult> {
   const { protocol, file, readme, folder, versions, selection, writes, onDisk = atOnce } = options;
@@ -95,7 +105,8 @@ export async function documentProtocol(options: DocumentOptions): Promise<Docume
   if (before !== undefined) requireSameFile(folder, { id: protocol.id, file }, before);
   const same = before?.key === key ? before : undefined;
   const readProse = () => (protocol.machine === undefined ? proseIn(readme, folder) : undefined);
-  // Wait for earlier protocols, because the README may show a picture that one of them is about to write.
+  // Wait for earlier protocols, because the README may show a picture that one of them is about to
+  // write.
   const prose = await Promise.resolve()
     .then(readProse)
     .catch(() => Promise.resolve(options.turn).then(readProse));
@@ -168,7 +179,9 @@ function atOnce<Result>(access: () => Result): Result {
   return access();
 }
 
-/** The documentation. Undefined if a check, or the search for one of its figures, was interrupted. */
+/**
+ * The documentation. Undefined if a check, or the search for one of its figures, was interrupted.
+ */
 async function drawPages(
   protocol: Protocol,
   { found, selection, written, prose }: Extract<ProtocolTask, { kind: 'pages' }>,
@@ -185,7 +198,10 @@ async function drawPages(
   }
 }
 
-/** Does a job of {@link documentProtocol} in a worker. Returns undefined after an interruption. @internal */
+/**
+ * Does a job of {@link documentProtocol} in a worker. Returns undefined after an interruption.
+ * @internal
+ */
 export function performDocsTask(
   protocol: Protocol,
   task: ProtocolTask,
@@ -197,7 +213,10 @@ export function performDocsTask(
   return answerTo(protocol, task, options);
 }
 
-/** Studies a protocol. Returns the error of a single machine whose chart can't be checked: it can still be drawn. */
+/**
+ * Studies a protocol. Returns the error of a single machine whose chart can't be checked: it can
+ * still be drawn.
+ */
 async function studyOrError(
   protocol: Protocol,
   options: StudyOptions,
@@ -236,7 +255,9 @@ async function documentUnchecked(
   return { files: planned, checked: 0, known: 0, interrupted: false, gaps: [], unchecked: error };
 }
 
-/** The page about the machine of a protocol from `protocolOfMachine`, with the result of its check. */
+/**
+ * The page about the machine of a protocol from `protocolOfMachine`, with the result of its check.
+ */
 function checkedMachineFiles({ id, title, machine }: Protocol, check: MachinePage['check']) {
   const keys = new Set<string>();
   const machines = describeMachines(machine!.chart, (_, name = title) => {
@@ -298,8 +319,8 @@ export interface Documented {
 /**
  * Generates the documentation of a protocol: Markdown pages and their pictures.
  *
- * @returns The files by path in the output folder: a page first, and in a folder of the same name its pictures and, if there
- * is an introduction, the report.
+ * @returns The files by path in the output folder: a page first, and in a folder of the same name
+ *   its pictures and, if there is an introduction, the report.
  * @throws FaultlineError `FL601` for a figure of the introduction that can't be drawn.
  */
 export async function documentation({

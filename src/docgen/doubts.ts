@@ -20,7 +20,10 @@ export interface PageCheck extends CheckJson {
 /** The doubts of the check of a size. */
 export type SizeDoubts = Pick<PageCheck, 'size' | 'doubts'>;
 
-/** Adds what qualifies the verdict of a check: the properties of each doubt, and the bound that the check has chosen. */
+/**
+ * Adds what qualifies the verdict of a check: the properties of each doubt, and the bound that the
+ * check has chosen.
+ */
 export function withQualified(json: CheckJson, explained: ExplainedCheck): PageCheck {
   const { doubts, offer } = explained;
   return {
@@ -32,7 +35,9 @@ export function withQualified(json: CheckJson, explained: ExplainedCheck): PageC
   };
 }
 
-/** For each check that has chosen its own bound: what it has covered, and how to accept that bound. */
+/**
+ * For each check that has chosen its own bound: what it has covered, and how to accept that bound.
+ */
 export function offerParts(checks: readonly PageCheck[]): readonly Part[] {
   return checks.map((check) => {
     const { size, offered, acceptLine, acceptWith } = check;

@@ -1,5 +1,6 @@
-// Earlier versions recorded no hashes for the pages of machines. Their files have other marks, so nothing here applies to a
-// file of this version. No test can prove that such a file is unedited, so it also gets a backup.
+// Earlier versions recorded no hashes for the pages of machines. Their files have other marks, so
+// nothing here applies to a file of this version. No test can prove that such a file is unedited,
+// so it also gets a backup.
 import { unescape } from 'node:querystring';
 
 /** The first line of a page of an earlier version. */
@@ -22,10 +23,12 @@ export function withEarlierMarks(text: string): string {
 }
 
 /**
- * Whether a file has the form in which an earlier version wrote it, without any text that a user may have added.
+ * Whether a file has the form in which an earlier version wrote it, without any text that a user
+ * may have added.
  *
  * @param path - In the output folder.
- * @param texts - What is to replace it, if anything; and the present index, which repeats the descriptions of machines.
+ * @param texts - What is to replace it, if anything; and the present index, which repeats the
+ *   descriptions of machines.
  */
 export function isEarlierOutput(
   path: string,
@@ -62,7 +65,10 @@ export function picturesIn(page: string): string[] {
 const findings =
   /\n## (?:What a check found|Why it was not checked)\n\n.*\n(?:\| .*\n|\n|These payloads were assumed\. .*\n|```(?:sh|json)\n[^]*?\n```\n)*/;
 
-/** The lines of the page of a machine and of the index, except for descriptions, which can be any text. */
+/**
+ * The lines of the page of a machine and of the index, except for descriptions, which can be any
+ * text.
+ */
 const generatedLines = [
   /^$|^# |^\| .* \|$/,
   /^<!-- Source: \S+ -->$|^<a id="[^"]*"><\/a>$/,

@@ -44,9 +44,14 @@ import { pictureMark } from './output.ts';
 import { fileName, monitorsOf, rolesOf, type Charted, type Study } from './study.ts';
 import type { TraceProperty } from '../traces/simulation/explain-trace.ts';
 
-/** Creates the pictures of a page. Each function saves one and returns the Markdown that shows it. */
+/**
+ * Creates the pictures of a page. Each function saves one and returns the Markdown that shows it.
+ */
 export interface Figures {
-  /** The statechart of a role, with the number of times each transition is taken, or that of a monitor. */
+  /**
+   * The statechart of a role, with the number of times each transition is taken, or that of a
+   * monitor.
+   */
   chart(charted: Pick<Charted<unknown>, 'picture'>): ChartFigure;
   /** The space-time diagram of a counterexample or witness. */
   trace(check: CheckJson, property: CheckJsonProperty): Part;
@@ -56,7 +61,10 @@ export interface Figures {
   story(property: CheckJsonProperty): string;
   /** The address of the trace in the lab: `#raft/tiny?t=…`. Undefined if it has none. */
   link(property: CheckJsonProperty): Part;
-  /** The path of a counterexample through the charts. Only the first counterexample on a page gets one. */
+  /**
+   * The path of a counterexample through the charts. Only the first counterexample on a page gets
+   * one.
+   */
   way(check: CheckJson, property: CheckJsonProperty): Part;
   /** The messages between roles. */
   flow(): Part;
@@ -124,12 +132,17 @@ export async function makeFigures(
   };
 }
 
-/** Whether some Markdown has a picture from {@link traceFigure} of a run that a property is about. */
+/**
+ * Whether some Markdown has a picture from {@link traceFigure} of a run that a property is about.
+ */
 export function showsCounterexample(markdown: string): boolean {
   return markdown.includes('![A trace: ');
 }
 
-/** Draws a textbook run as a slide, and any other trace as a space-time diagram, in several pictures if it is long. */
+/**
+ * Draws a textbook run as a slide, and any other trace as a space-time diagram, in several pictures
+ * if it is long.
+ */
 export function traceFigure(
   trace: Trace,
   property: TraceProperty | undefined,
@@ -162,9 +175,11 @@ export async function chartFigure(
 }
 
 /**
- * Draws a machine without those that it runs, and returns the Markdown that shows it and its closed states.
+ * Draws a machine without those that it runs, and returns the Markdown that shows it and its closed
+ * states.
  *
- * @param names - The name of its first picture, and those that are taken, to which this adds the others.
+ * @param names - The name of its first picture, and those that are taken, to which this adds the
+ *   others.
  */
 export async function machineFigure(
   outline: ChartOutline,
@@ -334,8 +349,8 @@ export interface StateGraphFigure {
 const widthMax = 1200;
 
 /**
- * Draws the state graph of a size in a readable form: every state of a small graph, merged states of a larger one, and
- * only the number of states at each depth of a very large one.
+ * Draws the state graph of a size in a readable form: every state of a small graph, merged states
+ * of a larger one, and only the number of states at each depth of a very large one.
  *
  * @param check - The check of this size, which may be incomplete.
  * @param explored - The steps counted in it.
@@ -383,8 +398,8 @@ interface TraceCharts {
 }
 
 /**
- * Draws the first counterexample of a page into the charts of the roles. The others have only space-time diagrams, to
- * keep the page small.
+ * Draws the first counterexample of a page into the charts of the roles. The others have only
+ * space-time diagrams, to keep the page small.
  *
  * @returns Undefined if nothing is violated.
  */
@@ -416,7 +431,9 @@ async function firstTraceCharts(
   return { ...first, charts };
 }
 
-/** The first counterexample on a page: one of the protocol itself or, failing that, of a mutation. */
+/**
+ * The first counterexample on a page: one of the protocol itself or, failing that, of a mutation.
+ */
 function firstViolation(
   { mutations }: Protocol,
   study: Study,

@@ -27,10 +27,12 @@ export interface GoodRun {
 }
 
 /**
- * Finds a run without faults and violations. It leads to the first of these that exists: the goal of a `reachable` property, a
- * proper end at which the declared main paths end, or the only proper end.
+ * Finds a run without faults and violations. It leads to the first of these that exists: the goal
+ * of a `reachable` property, a proper end at which the declared main paths end, or the only proper
+ * end.
  *
- * @returns Undefined if there is none, if it is too long, or if nothing says which of several ends is the good one.
+ * @returns Undefined if there is none, if it is too long, or if nothing says which of several ends
+ *   is the good one.
  *
  * Cost: if no check has such a witness, two searches of at most 5,000 states in the first size.
  */
@@ -48,17 +50,24 @@ export function findGoodRun(
     const found = searchGoodRun(first.model, statesMax);
     return found && found.trace.steps.length <= shownStepsMax ? found : undefined;
   } catch (error) {
-    // The check may have ended before the step that throws. The page is still correct without a good run.
+    // The check may have ended before the step that throws. The page is still correct without a
+    // good run.
     if (error instanceof FaultlineError) return undefined;
     throw error;
   }
 }
 
 const searchedMax = 5_000;
-/** The maximum number of steps in a run without faults. The pictures of a longer run would bury the rest of the page. */
+/**
+ * The maximum number of steps in a run without faults. The pictures of a longer run would bury the
+ * rest of the page.
+ */
 const shownStepsMax = 100;
 
-/** The witness of the first `reachable` property that has one with steps, but without faults and harm. */
+/**
+ * The witness of the first `reachable` property that has one with steps, but without faults and
+ * harm.
+ */
 function findWitness(
   protocol: Protocol,
   { sizes }: Study,
@@ -78,7 +87,10 @@ function findWitness(
   return undefined;
 }
 
-/** A run to the goal of a property. Its caption doesn't say that the run goes well, because a goal may be that an abort is possible. */
+/**
+ * A run to the goal of a property. Its caption doesn't say that the run goes well, because a goal
+ * may be that an abort is possible.
+ */
 function toGoal(trace: Trace, property: TraceProperty): GoodRun {
   return { trace, property, caption: `A run without faults. At its end, ${property.says}` };
 }
@@ -87,7 +99,10 @@ function isHarmful(violated: readonly string[], { tradeOffs = [] }: Protocol): b
   return violated.some((name) => !tradeOffs.includes(name));
 }
 
-/** Searches for a run without faults to a proper end. It first tries without timeouts, which usually mean that something went wrong. */
+/**
+ * Searches for a run without faults to a proper end. It first tries without timeouts, which usually
+ * mean that something went wrong.
+ */
 function searchGoodRun(model: Model, statesMax: number): GoodRun | undefined {
   const stepper = new ModelStepper(model);
   const [name, goal] =
@@ -120,14 +135,20 @@ function searchGoodRun(model: Model, statesMax: number): GoodRun | undefined {
   return undefined;
 }
 
-/** Whether a run may end in a state: as the `deadlockFree` properties say, or else as one would by default. */
+/**
+ * Whether a run may end in a state: as the `deadlockFree` properties say, or else as one would by
+ * default.
+ */
 function testProperEnd({ properties }: Model): (view: View) => boolean {
   const declared = Object.values(properties).filter((each) => hasTrait(each, 'readsDeadlocks'));
   const all = declared.length > 0 ? declared : [propertiesFor().deadlockFree('it ends')];
   return (view) => all.every(({ ends }) => ends(view));
 }
 
-/** The nearest end that completes the declared main paths. Without any, the nearest end if all have the same chart states. */
+/**
+ * The nearest end that completes the declared main paths. Without any, the nearest end if all have
+ * the same chart states.
+ */
 function chooseEnd(stepper: ModelStepper, ends: readonly Visited[], isComplete: boolean) {
   const goals = stepper.model.processes.map(({ chart }) => chartOutline(chart).mainPath?.at(-1));
   if (goals.some((goal) => goal !== undefined)) {

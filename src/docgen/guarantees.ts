@@ -1,4 +1,7 @@
-/** Decides what the checks of a study say about each property: a guarantee, a violation, or why there is neither. */
+/**
+ * Decides what the checks of a study say about each property: a guarantee, a violation, or why
+ * there is neither.
+ */
 import { coreOf, optionsIn, type Core } from '../protocol/groups.ts';
 import { modelOf, type Model } from '../protocol/model.ts';
 import { showsWitness } from '../protocol/property-scopes.ts';
@@ -21,7 +24,10 @@ export type PropertyStanding = Guarantee | NoGuarantee;
 interface Stated {
   readonly name: string;
   readonly says: string;
-  /** The condition under which the property holds, such as `As long as no client is paused`. Empty if there is none. */
+  /**
+   * The condition under which the property holds, such as `As long as no client is paused`. Empty
+   * if there is none.
+   */
   readonly condition: string;
   /** The doubts that qualify the verdict, as Markdown. */
   readonly doubts: readonly string[];
@@ -31,18 +37,27 @@ interface Stated {
 export interface Guarantee extends Stated, Checked {
   readonly kind: 'guarantee';
   readonly assumesFairness: boolean;
-  /** Whether a mutation shows that the model is large enough. If not, the property has no mutation. */
+  /**
+   * Whether a mutation shows that the model is large enough. If not, the property has no mutation.
+   */
   readonly hasMutation: boolean;
   readonly isCore: boolean;
-  /** If only sizes with options have verified this property of the core: the parameters of these options. */
+  /**
+   * If only sizes with options have verified this property of the core: the parameters of these
+   * options.
+   */
   readonly options: readonly string[];
-  /** All models in which the property holds, the strongest first. Some may be too small to show a bug. */
+  /**
+   * All models in which the property holds, the strongest first. Some may be too small to show a
+   * bug.
+   */
   readonly holdsIn: readonly Model[];
 }
 
 /**
- * A property that is `broken` (a check or the spec says so), `untested` (it holds, but might hold with a bug, too),
- * `undecided` (its checks were cut off, or chose their own bounds) or `unchecked`.
+ * A property that is `broken` (a check or the spec says so), `untested` (it holds, but might hold
+ * with a bug, too), `undecided` (its checks were cut off, or chose their own bounds) or
+ * `unchecked`.
  */
 export interface NoGuarantee extends Stated {
   readonly kind: 'broken' | 'untested' | 'undecided' | 'unchecked';
@@ -57,8 +72,9 @@ interface Checked {
 }
 
 /**
- * The standing of each property that some size checks, the main guarantees first. A violation that the spec expects, even in a
- * model that the study doesn't cover, gives a guarantee a condition. Any other violation takes it back.
+ * The standing of each property that some size checks, the main guarantees first. A violation that
+ * the spec expects, even in a model that the study doesn't cover, gives a guarantee a condition.
+ * Any other violation takes it back.
  */
 export function standingsOf(protocol: Protocol, study: Study): readonly PropertyStanding[] {
   const { promises = [], properties } = protocol;
@@ -138,7 +154,8 @@ function standingOf(name: string, evidence: Evidence): PropertyStanding {
     const kind = held.length > 0 ? 'untested' : relevant.length > 0 ? 'undecided' : 'unchecked';
     return { kind, ...stated, doubts: doubtTexts(sizes, isAbout), model };
   }
-  // If the property couldn't have failed in a smaller model or a variant, that doesn't weaken its check in the best model.
+  // If the property couldn't have failed in a smaller model or a variant, that doesn't weaken its
+  // check in the best model.
   const smaller = checked.filter((one) => compareModels(one, best, evidence) < 0);
   const doubted = sizes.map((size) =>
     smaller.some(({ result }) => result === size)
@@ -162,7 +179,10 @@ function standingOf(name: string, evidence: Evidence): PropertyStanding {
   };
 }
 
-/** The models in which a bug could violate a property, as its mutations show. Without mutations, a model only counts as too small if it has one process of a role where a larger model has several. */
+/**
+ * The models in which a bug could violate a property, as its mutations show. Without mutations, a
+ * model only counts as too small if it has one process of a role where a larger model has several.
+ */
 function testingModels(name: string, condition: Condition, evidence: Evidence): readonly Model[] {
   const { protocol, caughtIn, confirmed } = evidence;
   const models = evidence.models.filter(
@@ -179,7 +199,10 @@ function testingModels(name: string, condition: Condition, evidence: Evidence): 
   );
 }
 
-/** Whether a model has all processes of another one, and several of a role of which the other has one. */
+/**
+ * Whether a model has all processes of another one, and several of a role of which the other has
+ * one.
+ */
 function addsRivals(larger: Model, model: Model): boolean {
   const counts = [...Map.groupBy(model.processes, ({ role }) => role)].map(([role, own]) => ({
     own: own.length,
@@ -192,8 +215,9 @@ function addsRivals(larger: Model, model: Model): boolean {
 }
 
 /**
- * Orders models from the weakest to the strongest: the size that the protocol advises as `stronger` is last. Before that, a
- * model with options counts as weaker, because it is a variant. Then processes count, and then states.
+ * Orders models from the weakest to the strongest: the size that the protocol advises as `stronger`
+ * is last. Before that, a model with options counts as weaker, because it is a variant. Then
+ * processes count, and then states.
  */
 function compareModels(one: Checked, other: Checked, { protocol, core }: Evidence): number {
   const advised = protocol.limitsFor?.(modelOf(protocol).parameters)?.stronger ?? null;
@@ -207,7 +231,10 @@ function compareModels(one: Checked, other: Checked, { protocol, core }: Evidenc
   );
 }
 
-/** The condition that the spec declares, or else one that follows from its expectations. Undefined if there is none. */
+/**
+ * The condition that the spec declares, or else one that follows from its expectations. Undefined
+ * if there is none.
+ */
 function conditionOn(name: string, { protocol, models }: Evidence): Condition | undefined {
   const { promises, tradeOffs = [] } = protocol;
   const group = promises?.find(({ properties }) => properties.includes(name));

@@ -33,8 +33,9 @@ const questions = {
 } as const;
 
 /**
- * Generates the page that explains a protocol. It follows a student's questions: what the protocol is for, how it works, what
- * it guarantees and how it fails. The models and their parameters come last.
+ * Generates the page that explains a protocol. It follows a student's questions: what the protocol
+ * is for, how it works, what it guarantees and how it fails. The models and their parameters come
+ * last.
  */
 export function introductionPage(protocol: Protocol, parts: IntroductionParts): string {
   const { prose, study, figures, automata, failures } = parts;
@@ -65,8 +66,9 @@ export function introductionPage(protocol: Protocol, parts: IntroductionParts): 
 }
 
 /**
- * Divides an introduction. Its text up to the first figure is the purpose. The sections before the first counterexample or
- * table of faults explain how the protocol works, and the others how it fails. They become subsections.
+ * Divides an introduction. Its text up to the first figure is the purpose. The sections before the
+ * first counterexample or table of faults explain how the protocol works, and the others how it
+ * fails. They become subsections.
  */
 function proseByQuestion(prose: string) {
   const [opening = '', ...sections] = splitAtSections(prose);
@@ -95,7 +97,10 @@ function proseByQuestion(prose: string) {
   };
 }
 
-/** The signs that begin a heading. A code block matches as a whole, so that its lines are never taken for headings. */
+/**
+ * The signs that begin a heading. A code block matches as a whole, so that its lines are never
+ * taken for headings.
+ */
 const headingsOrCode = /^(`{3,}|~{3,})[^]*?^\1|^#{2,5}(?= )/gm;
 
 /** The text before the first section, and each section. */
@@ -109,7 +114,9 @@ function asSubsection(section: string): string {
   return section.replace(headingsOrCode, (found) => (found.startsWith('#') ? `#${found}` : found));
 }
 
-/** The section of an introduction about the spec instead of the protocol. It belongs to the report. */
+/**
+ * The section of an introduction about the spec instead of the protocol. It belongs to the report.
+ */
 const modeled = /^## What is modeled\n[^]*?(?=\n## |$(?![^]))/m;
 
 /** Divides an introduction into what explains the protocol and what explains its spec. */
@@ -131,7 +138,8 @@ function bugsSection(protocol: Protocol, { study, report }: IntroductionParts): 
     const watch = `[${steps}](${report}#${name.toLowerCase()})`;
     return [{ property: declared.violates, row: [sentence(declared.says), sentence(says), watch] }];
   });
-  // A mutation can't break a property that the protocol doesn't guarantee, so such mutations are only listed in the report.
+  // A mutation can't break a property that the protocol doesn't guarantee, so such mutations are
+  // only listed in the report.
   const disclaimed = standingsOf(protocol, study).flatMap(({ kind, name }) =>
     kind === 'broken' ? name : [],
   );

@@ -46,7 +46,9 @@ export interface MachinePage {
   readonly others?: ReadonlyMap<string, string> | undefined;
   /** The machines that run this one. */
   readonly parents?: readonly MachineDescription[] | undefined;
-  /** What a check has found, or why there is none. Without it, the page says nothing about checks. */
+  /**
+   * What a check has found, or why there is none. Without it, the page says nothing about checks.
+   */
   readonly check?: CheckJson | { readonly problem: string } | undefined;
 }
 
@@ -97,7 +99,10 @@ export async function machineFiles(page: MachinePage): Promise<ReadonlyMap<strin
 
 const tooLarge = 'This chart is too large for a picture.';
 
-/** The picture of a machine as one SVG, with its closed states below it. Undefined if it is too large. @internal */
+/**
+ * The picture of a machine as one SVG, with its closed states below it. Undefined if it is too
+ * large. @internal
+ */
 export async function machineSvg({ outline }: MachineDescription): Promise<string | undefined> {
   if (!isDrawable(outline)) return undefined;
   return marked(pictureText(pagesPicture(await outlinePages(outline, await loadEngine()))));

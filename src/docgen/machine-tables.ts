@@ -13,12 +13,16 @@ export type MachineLinks = (key: string) => string | undefined;
 /** Where the tables of a machine can link to. */
 export interface TableLinks {
   readonly pageOf?: MachineLinks;
-  /** The path of a source file, relative to the page. Without it, inline code stands in the table, however long it is. */
+  /**
+   * The path of a source file, relative to the page. Without it, inline code stands in the table,
+   * however long it is.
+   */
   readonly pathTo?: ((file: string) => string) | undefined;
 }
 
 /**
- * The states, transitions, events, data and actors of a machine as tables in Markdown, with the author's descriptions.
+ * The states, transitions, events, data and actors of a machine as tables in Markdown, with the
+ * author's descriptions.
  *
  * @param level - The beginning of their headings, such as `##`.
  * @internal
@@ -154,7 +158,10 @@ function transitionsTable(machine: MachineDescription, codeAt: CodeAt): Part {
   return table(['from', 'on', 'to', 'actions', 'description'], rows);
 }
 
-/** The source of a transition, for a table. A transition of the root only applies in states that don't take the event themselves. */
+/**
+ * The source of a transition, for a table. A transition of the root only applies in states that
+ * don't take the event themselves.
+ */
 function sourceText({ kind, source, trigger }: OutlineArrow, { outline }: MachineDescription) {
   if (source !== '') return code(source);
   const isTakenFirst = (other: OutlineArrow) =>
@@ -184,7 +191,10 @@ function triggerText({ kind, trigger }: OutlineArrow): string {
   }
 }
 
-/** The condition of a transition, as text. XState tries the transitions for one event in order, so each condition depends on the guards before it. */
+/**
+ * The condition of a transition, as text. XState tries the transitions for one event in order, so
+ * each condition depends on the guards before it.
+ */
 function conditionText({ name }: OutlineArrow, { code: parts }: MachineDescription, guard: string) {
   const [, start = '', index = '0'] = /^(.*)\[(\d+)\]$/s.exec(name) ?? [];
   const before = Array.from({ length: Number(index) }, (_, at) => parts[`guard ${start}[${at}]`]);
@@ -201,7 +211,10 @@ function targetText(arrow: OutlineArrow, machine: MachineDescription): string {
   return names.join(', ') + (reenters ? ' (with `reenter`)' : '');
 }
 
-/** Whether a transition does nothing but keep an event from the states around its own: `quit: undefined`. */
+/**
+ * Whether a transition does nothing but keep an event from the states around its own:
+ * `quit: undefined`.
+ */
 function isBlocking(arrow: OutlineArrow, { code: parts, outline }: MachineDescription): boolean {
   const { name, kind, source, targets } = arrow;
   const hasCode = [`guard ${name}`, `actions ${name}`].some((place) => parts[place]?.length);
@@ -306,7 +319,10 @@ function actorsTable({ actors, notes }: MachineDescription, pageOf: MachineLinks
   return table(['actor', 'kind', 'how it starts', 'description'], rows);
 }
 
-/** The table of the actions, guards and other implementations that have a comment. The names of the others are in the tables above. */
+/**
+ * The table of the actions, guards and other implementations that have a comment. The names of the
+ * others are in the tables above.
+ */
 function implementationsTable({ notes }: MachineDescription): Part {
   const rows = Object.entries(notes.comments).flatMap(([part, comment]) => {
     const [, kind, name] = /^(action|guard|delay) (.*)$/s.exec(part) ?? [];

@@ -11,7 +11,9 @@ export const filesManifest = '.faultline-files';
 interface ManifestJson {
   readonly format: string;
   readonly version: number;
-  /** The hashes of the generated files, by path. A file has two hashes while it is being replaced. */
+  /**
+   * The hashes of the generated files, by path. A file has two hashes while it is being replaced.
+   */
   readonly files?: Readonly<Record<string, readonly string[]>>;
   readonly protocols?: Readonly<
     Record<string, { readonly pages?: { files?: WrittenFiles } | undefined }>
@@ -20,7 +22,10 @@ interface ManifestJson {
 
 const version = 4;
 
-/** The record of what Faultline has written into a folder. Only a file with a hash in it may be replaced or removed. */
+/**
+ * The record of what Faultline has written into a folder. Only a file with a hash in it may be
+ * replaced or removed.
+ */
 export class Manifest {
   /** The hashes of each file, by its path in the folder. Changes last once they are saved. */
   readonly hashes: Map<string, readonly string[]>;

@@ -32,14 +32,18 @@ export function table(head: readonly string[], rows: readonly (readonly string[]
   return [line(head), line(head.map(() => '---')), ...rows.map(line)].join('\n');
 }
 
-/** A text on one line, without spaces around it: four at the beginning of a line would make a code block. */
+/**
+ * A text on one line, without spaces around it: four at the beginning of a line would make a code
+ * block.
+ */
 function inline(text: string): string {
   return onOneLine(text.replace(/\s*\n\s*/g, ' ').trim());
 }
 
 /**
- * Matches the characters that have a special meaning: in Markdown, in the extensions of VitePress (`{.attributes}`, `:emoji:`, `[[toc]]`,
- * `::: containers`), and for VitePress itself, which replaces `<!-- @include: file -->` even in code.
+ * Matches the characters that have a special meaning: in Markdown, in the extensions of VitePress
+ * (`{.attributes}`, `:emoji:`, `[[toc]]`, `::: containers`), and for VitePress itself, which
+ * replaces `<!-- @include: file -->` even in code.
  */
 const markup =
   /[\\`*_[\]<>~&{}]|!(?=--)|:(?=[\w+-]+:|::)|(?<![\p{L}\p{N}]):(?=\S)|[:;-](?=[)(|*]|\/(?!\/))/gu;
@@ -58,7 +62,8 @@ function escaped(text: string): string {
 /** Formats a name or a value as inline code. Returns an empty text unchanged. */
 export function code(text: string): string {
   if (text === '') return '';
-  // VitePress computes {{ expressions }} and includes files in the code of Markdown, but not in that of HTML.
+  // VitePress computes {{ expressions }} and includes files in the code of Markdown, but not in
+  // that of HTML.
   if (/\{\{|<!--/.test(text)) return `<code v-pre>${escaped(text)}</code>`;
   const ticks = [...text.matchAll(/`+/g)].map(([run]) => run.length);
   const fence = '`'.repeat(Math.max(0, ...ticks) + 1);
@@ -78,7 +83,10 @@ export function plain(text: string): string {
   return escaped(text).replaceAll('\\{\\{', '<span v-pre>$&</span>');
 }
 
-/** Escapes text for HTML within Markdown. An entity never begins an {{ expression }}, or the markup that MDX reads there. */
+/**
+ * Escapes text for HTML within Markdown. An entity never begins an {{ expression }}, or the markup
+ * that MDX reads there.
+ */
 function htmlText(text: string): string {
   return text.replace(/[&<>{}"`*\n]/g, (sign) => `&#${sign.charCodeAt(0)};`);
 }
@@ -126,8 +134,8 @@ export function folded(summary: string, inside: string): string {
 }
 
 /**
- * Formats the steps of a trace as a numbered list: the actions, their changes, and the messages that a partition
- * blocks.
+ * Formats the steps of a trace as a numbered list: the actions, their changes, and the messages
+ * that a partition blocks.
  */
 export function numberedSteps(trace: Trace): string {
   const { start, steps } = trace;
@@ -208,7 +216,9 @@ function sizeOf({ size }: CheckJson): readonly string[] {
   return size === null ? [] : [`--size ${shellWord(size)}`];
 }
 
-/** The number of states of a size whose steps a page counts, unless `--states-max` says otherwise. */
+/**
+ * The number of states of a size whose steps a page counts, unless `--states-max` says otherwise.
+ */
 const pageStatesMax = 200_000;
 
 /** The options that a command needs to explore as many states as this check, if any. */
@@ -225,14 +235,17 @@ function limitOf(
 }
 
 /**
- * Extracts the introduction of a README: the text after the title, up to the section with the first generated part.
- * Without generated parts, it ends at the first section after its figures. The table of faults belongs to it. So do generated automata, charts and counterexamples:
- * each is replaced by a mark with its command, where the page draws it again. The listing of a model is omitted.
+ * Extracts the introduction of a README: the text after the title, up to the section with the first
+ * generated part. Without generated parts, it ends at the first section after its figures. The
+ * table of faults belongs to it. So do generated automata, charts and counterexamples: each is
+ * replaced by a mark with its command, where the page draws it again. The listing of a model is
+ * omitted.
  *
- * Links to files next to the README would break, so only their text is kept. A sentence that only links to such a file,
- * such as `In full: [references](…)`, is omitted.
+ * Links to files next to the README would break, so only their text is kept. A sentence that only
+ * links to such a file, such as `In full: [references](…)`, is omitted.
  *
- * @param pictureAt - The address on the page of a picture next to the README. Without it, such pictures are omitted.
+ * @param pictureAt - The address on the page of a picture next to the README. Without it, such
+ *   pictures are omitted.
  * @returns Undefined if nothing is left.
  */
 export function proseOf(readme: string, pictureAt?: (path: string) => string): string | undefined {
@@ -270,10 +283,16 @@ export function proseOf(readme: string, pictureAt?: (path: string) => string): s
 
 const codeBlocks = /^(`{3,}|~{3,})[^]*?^\1/gm;
 
-/** A link to a file, with its text. Code matches as a whole, so that `list[0](x)` isn't taken for a link. */
+/**
+ * A link to a file, with its text. Code matches as a whole, so that `list[0](x)` isn't taken for a
+ * link.
+ */
 const codeOrLink = /(`+)[^]*?\1|(?<!!)\[((?:!\[[^\]]*\]\([^)]*\)|[^[\]])*)\]\((?!https?:)[^)]*\)/g;
 
-/** The saved picture of a chart in a file. A page can't draw it again: the protocol may have altered that chart. */
+/**
+ * The saved picture of a chart in a file. A page can't draw it again: the protocol may have altered
+ * that chart.
+ */
 const pictureOfFile = /^<!-- generated: draw \S+\.\w+ --chart \S+ -->\n(!\[.*\))\n<!-- end -->$/gm;
 
 /** A generated picture, with the command that made it. */

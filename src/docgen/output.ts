@@ -22,7 +22,9 @@ export interface PlannedFile {
 export interface OutputFolder {
   readonly folder: string;
   readonly manifest: Manifest;
-  /** Whether a file that the manifest lacks is from a version of Faultline that recorded no hashes. */
+  /**
+   * Whether a file that the manifest lacks is from a version of Faultline that recorded no hashes.
+   */
   readonly isEarlier: (path: string, present: string) => boolean;
 }
 
@@ -41,11 +43,12 @@ export function planFiles(
 }
 
 /**
- * Writes new and changed files, and removes those from the last run that no page uses. It records their hashes in
- * `.faultline-docs.json`, and replaces or removes only what has the recorded hash.
+ * Writes new and changed files, and removes those from the last run that no page uses. It records
+ * their hashes in `.faultline-docs.json`, and replaces or removes only what has the recorded hash.
  *
  * @param before - See `planFiles`.
- * @throws FaultlineError `FL604` if a file can't be written, `FL605` if a user's file or an edited one is in the way.
+ * @throws FaultlineError `FL604` if a file can't be written, `FL605` if a user's file or an edited
+ *   one is in the way.
  */
 export function writeFiles(
   folder: string,
@@ -104,7 +107,8 @@ function plan(
   requireFolders([...files.keys()].map((path) => join(folder, dirname(path))));
   const planned: PlannedFile[] = [];
   const obstacles: string[] = [];
-  // Ignore paths that leave the folder. A manifest comes with a clone of the project, and must not cause other files to be removed.
+  // Ignore paths that leave the folder. A manifest comes with a clone of the project, and must not
+  // cause other files to be removed.
   const inside = Object.keys(before).filter((path) => !path.split(/[\\/]/).includes('..'));
   for (const path of new Set([...files.keys(), ...inside])) {
     const text = files.get(path)?.replaceAll('\r\n', '\n');
@@ -170,13 +174,16 @@ export function notesOn(planned: readonly PlannedFile[]): readonly string[] {
 }
 
 /**
- * The first line of a generated page. It is for readers, and proves nothing: pages get copied and edited. MDX has no HTML
- * comments, so it is the definition of an unused link, which no Markdown shows.
+ * The first line of a generated page. It is for readers, and proves nothing: pages get copied and
+ * edited. MDX has no HTML comments, so it is the definition of an unused link, which no Markdown
+ * shows.
  */
 export const pageMark =
   '[//]: # (Written by `faultline docs`, which does not update this page once you edit it.)';
 
-/** The second line of a page about a machine, by which a later run notices that the machine is gone. */
+/**
+ * The second line of a page about a machine, by which a later run notices that the machine is gone.
+ */
 export function sourceMark(path: string): string {
   return `[//]: # (Source: ${encodeURI(path).replaceAll('(', '%28').replaceAll(')', '%29')})`;
 }

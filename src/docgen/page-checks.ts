@@ -85,7 +85,8 @@ export async function runTrial(
   const { mutation = '', size } = question.choices;
   const model = mutatedSize(protocol, mutation, size);
   if (model === undefined) return 'not caught';
-  // Limit the trial, because a bug can add infinitely many states, and each size may have to be tried.
+  // Limit the trial, because a bug can add infinitely many states, and each size may have to be
+  // tried.
   const statesMax = Math.min(options.mutationStatesMax, 4 * options.statesMax);
   try {
     const { plain, further } = await checkForPage(model, statesMax, question, options);
@@ -102,8 +103,8 @@ export async function runTrial(
 }
 
 /**
- * Counts the steps of a check. This takes as long as the search, so a machine that was not explored completely has no
- * counts: they would say little about it.
+ * Counts the steps of a check. This takes as long as the search, so a machine that was not explored
+ * completely has no counts: they would say little about it.
  */
 function countedSteps(
   run: SearchRun | undefined,
@@ -116,7 +117,9 @@ function countedSteps(
   return { complete: false, distinctStates, layers: [], parts: [], messages: [], contents: {} };
 }
 
-/** Leaves out the parts that only zones have reached, so that no picture calls them "never taken". */
+/**
+ * Leaves out the parts that only zones have reached, so that no picture calls them "never taken".
+ */
 function withoutLateParts(steps: CountedSteps, { zones, coverage }: PageCheck): CountedSteps {
   if (zones === undefined) return steps;
   const exercised = new Set(coverage?.items.filter((item) => item.exercised).map(partKey));
@@ -126,7 +129,9 @@ function withoutLateParts(steps: CountedSteps, { zones, coverage }: PageCheck): 
   };
 }
 
-/** The first states of a model that zones have decided, because pictures and tables need real data. */
+/**
+ * The first states of a model that zones have decided, because pictures and tables need real data.
+ */
 function sampleInTicks(
   { model, zones }: CheckResult,
   { statesMax }: StudyOptions,
@@ -140,9 +145,15 @@ function sampleInTicks(
   }
 }
 
-/** The number of states in the sample of a timed model. That is enough to see the fields of most messages. */
+/**
+ * The number of states in the sample of a timed model. That is enough to see the fields of most
+ * messages.
+ */
 const tickSampleStatesMax = 4_000;
-/** Runs a complete check of a size or a mutation. A mutation is checked only against the property that should catch it. */
+/**
+ * Runs a complete check of a size or a mutation. A mutation is checked only against the property
+ * that should catch it.
+ */
 function checkWhole(protocol: Protocol, question: Question, options: StudyOptions) {
   const { choices } = question;
   const declared = protocol.mutations[choices.mutation ?? ''];
@@ -151,14 +162,17 @@ function checkWhole(protocol: Protocol, question: Question, options: StudyOption
   return checkForPage(modelOf(asked, choices), statesMax, question, options);
 }
 
-/** The work after which searches that take turns give up on a check for a page: about ten seconds. */
+/**
+ * The work after which searches that take turns give up on a check for a page: about ten seconds.
+ */
 const workMax = 10_000_000;
 
 /**
- * Runs the plan for the steps that a page counts. If that plain search doesn't finish, the plan runs again with all searches.
- * It explains neither result, because a page shows only some of them.
+ * Runs the plan for the steps that a page counts. If that plain search doesn't finish, the plan
+ * runs again with all searches. It explains neither result, because a page shows only some of them.
  *
- * @returns `further` only if those searches finish or find a first bug, and the plain search as `run`.
+ * @returns `further` only if those searches finish or find a first bug, and the plain search as
+ *   `run`.
  */
 async function checkForPage(
   model: Model,
@@ -218,7 +232,10 @@ function isRecorded(
   return verdicts !== undefined && !contradicts(check, verdicts);
 }
 
-/** The better of two results as plain data, without its duration, which differs between runs and isn't shown. */
+/**
+ * The better of two results as plain data, without its duration, which differs between runs and
+ * isn't shown.
+ */
 function jsonOfBoth(plain: CheckResult, further: CheckResult | undefined, spec: string): PageCheck {
   const explained = explainCheck(further ?? plain, { traces: 'files', coverage: 'all' });
   const json = withQualified(formatCheck(explained, { spec, seconds: 0 }), explained);

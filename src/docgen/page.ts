@@ -44,7 +44,10 @@ import { allItems, type Study } from './study.ts';
 export interface PageParts {
   readonly study: Study;
   readonly figures: Figures;
-  /** The hand-written introduction, as Markdown. For a report, the part of it that is about the spec. */
+  /**
+   * The hand-written introduction, as Markdown. For a report, the part of it that is about the
+   * spec.
+   */
   readonly prose?: string | undefined;
   /** The pictures of the roles' automata. */
   readonly automata?: Part;
@@ -53,8 +56,8 @@ export interface PageParts {
 }
 
 /**
- * Generates the pages about a protocol in Markdown. One with an introduction has a page that explains it, and a report of
- * its own. Everything else fits on one page.
+ * Generates the pages about a protocol in Markdown. One with an introduction has a page that
+ * explains it, and a report of its own. Everything else fits on one page.
  *
  * @returns The pages by their paths.
  */
@@ -191,7 +194,9 @@ function notAsked(
   );
 }
 
-/** Describes the network, failures, time and untried faults, each with the sizes that it applies to. */
+/**
+ * Describes the network, failures, time and untried faults, each with the sizes that it applies to.
+ */
 function assumptions(protocol: Protocol, sizes: readonly CheckJson[]): Part {
   const found = new Map<string, string[]>();
   for (const { size, verdict } of sizes) {
@@ -215,7 +220,9 @@ export function propertiesSection(protocol: Protocol, { sizes }: Study): Part {
   return properties && joined('## Properties', properties);
 }
 
-/** Shows which checks of a property could have failed. Undefined for a protocol without mutations. */
+/**
+ * Shows which checks of a property could have failed. Undefined for a protocol without mutations.
+ */
 export function catchingSection(protocol: Protocol, study: Study): Part {
   if (Object.keys(protocol.mutations).length === 0) return undefined;
   const caughtIn = knownCatchingSizes(study);
@@ -312,7 +319,8 @@ function statesText(states: readonly string[]): string {
 }
 
 /**
- * The contents of the messages, as seen in the checks. The types in the source don't exist at runtime, and say less.
+ * The contents of the messages, as seen in the checks. The types in the source don't exist at
+ * runtime, and say less.
  */
 function fieldsOf({ steps }: Study): readonly Part[] {
   const merged = mergedSteps(steps);
@@ -353,7 +361,8 @@ function mutationsSection({ mutations }: Protocol, study: Study, figures: Figure
     return joined(
       `### ${code(check.mutation ?? '')}`,
       [sentence(declared?.says ?? ''), ...(caught ? [] : [notCaught(check, study)])].join(' '),
-      // The counterexamples are folded, because a protocol may have dozens, and the introduction shows the most interesting one.
+      // The counterexamples are folded, because a protocol may have dozens, and the introduction
+      // shows the most interesting one.
       property === undefined || !caught
         ? undefined
         : folded(

@@ -12,7 +12,10 @@ export interface PresentPage {
   readonly name: string;
   /** The file that it is about, relative to the folder. Undefined for the index. */
   readonly source: string | undefined;
-  /** The page and the generated files in its own folder. The hash is empty if an earlier version has recorded none. */
+  /**
+   * The page and the generated files in its own folder. The hash is empty if an earlier version has
+   * recorded none.
+   */
   readonly files: WrittenFiles;
 }
 

@@ -1,4 +1,7 @@
-/** What the page of a protocol says about its properties: the guarantees, the failures, and the models that were checked. */
+/**
+ * What the page of a protocol says about its properties: the guarantees, the failures, and the
+ * models that were checked.
+ */
 import { allFaultKinds } from '../protocol/faults.ts';
 import type { Model } from '../protocol/model.ts';
 import { mostOf } from '../protocol/premises.ts';
@@ -21,7 +24,10 @@ export interface PromiseParts {
   readonly guarantees: Part;
   /** The list of the properties that a run has violated. */
   readonly failures: Part;
-  /** The models of the guarantees, and the other properties, each under the reason why it is no guarantee. */
+  /**
+   * The models of the guarantees, and the other properties, each under the reason why it is no
+   * guarantee.
+   */
   readonly models: Part;
 }
 
@@ -95,7 +101,10 @@ function guaranteesText(guarantees: readonly Guarantee[], study: Study): string 
 
 const modelsAnchor = '#what-was-checked';
 
-/** The runs to which the verdict on a guarantee is limited. Empty if it covers all runs of the model. */
+/**
+ * The runs to which the verdict on a guarantee is limited. Empty if it covers all runs of the
+ * model.
+ */
 function scopeOf({ name, model, result }: Guarantee): string {
   const { verdict, scope } = result.properties.find((one) => one.name === name)!;
   if (verdict !== 'holds in bounds') return '';
@@ -136,7 +145,10 @@ function modelText(guarantees: readonly Guarantee[]): string {
   );
 }
 
-/** The sizes in which all guarantees of a model hold with a fault that its model lacks, or with more processes. */
+/**
+ * The sizes in which all guarantees of a model hold with a fault that its model lacks, or with more
+ * processes.
+ */
 function furtherSizesText([first, ...others]: readonly Guarantee[]): Part {
   const { model, holdsIn } = first!;
   const common = holdsIn.filter((one) => others.every((other) => other.holdsIn.includes(one)));

@@ -41,7 +41,10 @@ export type FigureSearch = Pick<
   'signal' | 'pause' | 'bytesMax' | 'isShortOfMemory'
 >;
 
-/** The limit on states for the counterexamples of an introduction. The page's own limits only apply to its tables. */
+/**
+ * The limit on states for the counterexamples of an introduction. The page's own limits only apply
+ * to its tables.
+ */
 const figureStatesMax = 5_000_000;
 
 const marks = /^<!-- figure: (.+) -->$/gm;
@@ -56,13 +59,19 @@ export interface ShownFailure {
 /** An introduction with its figures. */
 export interface Illustrated {
   readonly text: string;
-  /** The violations that the figures show, in their order. The first is the protocol's famous counterexample. */
+  /**
+   * The violations that the figures show, in their order. The first is the protocol's famous
+   * counterexample.
+   */
   readonly failures: readonly ShownFailure[];
 }
 
 const automataMark = /^<!-- figure: automata \S+(.*) -->$\n*/m;
 
-/** Separates the mark of the automata from an introduction, because the page decides where they stand. */
+/**
+ * Separates the mark of the automata from an introduction, because the page decides where they
+ * stand.
+ */
 export function withoutAutomata(prose: string) {
   const options = automataMark.exec(prose)?.[1]?.split(/\s+/).filter(Boolean);
   return { options, rest: prose.replace(automataMark, '') };
@@ -71,7 +80,8 @@ export function withoutAutomata(prose: string) {
 /**
  * Draws the figures of an introduction, which `proseOf` has marked with their commands.
  *
- * @throws FaultlineError `FL601` for a figure that can't be drawn: the text around it would make no sense without it.
+ * @throws FaultlineError `FL601` for a figure that can't be drawn: the text around it would make no
+ *   sense without it.
  */
 export async function withFigures(prose: string, sources: FigureSources): Promise<Illustrated> {
   const figures = new Map<string, Figure>();
@@ -121,7 +131,10 @@ async function figureOf(command: string, file: string, sources: FigureSources): 
   return { shown, failure: failureIn(told ?? trace, property) };
 }
 
-/** The failure that a counterexample shows. Undefined if a mutation has changed the protocol itself, and not only its environment. */
+/**
+ * The failure that a counterexample shows. Undefined if a mutation has changed the protocol itself,
+ * and not only its environment.
+ */
 function failureIn(trace: Trace, { name }: TraceProperty): ShownFailure | undefined {
   const { model } = trace;
   const mutation = model.protocol.mutations[model.mutation ?? ''];
@@ -166,7 +179,10 @@ async function chartOf(name: string, { protocol, study, keep }: FigureSources) {
   throw undrawable(`There is no chart "${name}".`, `name one of ${roles.join(', ')}.`);
 }
 
-/** Reads the options of `check` that choose a model. As on the command line, a parameter wins over a kind of fault. */
+/**
+ * Reads the options of `check` that choose a model. As on the command line, a parameter wins over a
+ * kind of fault.
+ */
 export function settingsIn(protocol: Protocol, argv: readonly string[]): Settings {
   const options = ` ${argv.join(' ')}`.split(' --').slice(1);
   return options.reduce(

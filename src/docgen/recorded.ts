@@ -10,7 +10,10 @@ import type { CatchingSizes } from './catching-sizes.ts';
 import { qualifiedDoubts, type PageCheck, type SizeDoubts } from './doubts.ts';
 import { textHash } from './text-files.ts';
 
-/** The part of a bundled spec's `results.json` that its pages use. The tests repeat each of these checks. */
+/**
+ * The part of a bundled spec's `results.json` that its pages use. The tests repeat each of these
+ * checks.
+ */
 export interface RecordedResults {
   readonly sizes: Readonly<Record<string, { readonly distinct: number }>>;
   readonly verdicts?: Readonly<Record<string, RecordedVerdicts>>;
@@ -37,8 +40,8 @@ interface OwnAndRecorded {
 }
 
 /**
- * Reads the `results/results.json` of a spec. Undefined if the spec's behavior has changed since the results were recorded, or
- * if there is no such file: only the repository has these files.
+ * Reads the `results/results.json` of a spec. Undefined if the spec's behavior has changed since
+ * the results were recorded, or if there is no such file: only the repository has these files.
  */
 export function readRecorded(path: string | undefined): RecordedResults | undefined {
   if (path === undefined || !existsSync(path)) return undefined;
@@ -50,7 +53,10 @@ export function readRecorded(path: string | undefined): RecordedResults | undefi
   return { sizes: Object.fromEntries(counts), verdicts, caughtIn };
 }
 
-/** A hash of the behavior of a spec. Comments, layout, prose and looks don't count: see {@link behaviorOf}. */
+/**
+ * A hash of the behavior of a spec. Comments, layout, prose and looks don't count: see
+ * {@link behaviorOf}.
+ */
 export function hashCode(file: string): string {
   return textHash(behaviorOf(bundleSpec(file))).slice(0, 16);
 }
@@ -61,7 +67,10 @@ export function hashSentences({ properties }: Protocol): string {
   return textHash(JSON.stringify(sentences)).slice(0, 16);
 }
 
-/** The code of a module and of all files that it imports, without packages, Faultline, comments and layout. */
+/**
+ * The code of a module and of all files that it imports, without packages, Faultline, comments and
+ * layout.
+ */
 export function bundleSpec(file: string): string {
   const { outputFiles } = buildSync({
     entryPoints: [file],
@@ -83,8 +92,9 @@ export function verdictsIn({ doubts: _, ...names }: RecordedVerdicts): KnownSize
 }
 
 /**
- * The results of the sizes of a study. A recorded result replaces a check that the plain search couldn't finish, unless
- * that check found a violation that the record lacks. Such a record is wrong, so none of its verdicts count.
+ * The results of the sizes of a study. A recorded result replaces a check that the plain search
+ * couldn't finish, unless that check found a violation that the record lacks. Such a record is
+ * wrong, so none of its verdicts count.
  */
 export function knownSizes({ sizes, recorded }: OwnAndRecorded): readonly KnownSize[] {
   return sizes.map((own) => {
@@ -120,7 +130,10 @@ export function contradicts(
   return properties.some(({ name, verdict }) => verdict === 'violated' && !violated.includes(name));
 }
 
-/** The size that catches each mutation: the one that the page's own checks found, or else the recorded one. */
+/**
+ * The size that catches each mutation: the one that the page's own checks found, or else the
+ * recorded one.
+ */
 export function knownCatchingSizes({ caughtIn = {}, recorded }: OwnAndRecorded): CatchingSizes {
   const caught = Object.entries(caughtIn).filter(([, size]) => size !== null);
   return { ...caughtIn, ...recorded?.caughtIn, ...Object.fromEntries(caught) };

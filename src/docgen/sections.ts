@@ -44,8 +44,8 @@ const sections = new Map<string, Section>([
 ]);
 
 /**
- * Fills the marked sections of a hand-written page, such as a README: `about`, `properties`, `sizes` and `mutations`. The
- * rest of the page stays as it is.
+ * Fills the marked sections of a hand-written page, such as a README: `about`, `properties`,
+ * `sizes` and `mutations`. The rest of the page stays as it is.
  *
  * @param mutated - Adds the sizes that catch the mutations to the table of mutations.
  * @throws FaultlineError `FL601` if the page has none of these sections, or one without an end.
@@ -185,8 +185,8 @@ function sizeCell(mutation: string, { caughtIn, byRandomRuns = [] }: MutationRes
 }
 
 /**
- * The verdicts on a property, with the length of the shortest counterexample or witness. Sizes are named where they
- * differ from most others.
+ * The verdicts on a property, with the length of the shortest counterexample or witness. Sizes are
+ * named where they differ from most others.
  */
 function verdictsOn(name: string, sizes: readonly SizeResult[]): string {
   const groups = new Map<string, { sizes: string[]; steps: number[] }>();

@@ -10,7 +10,9 @@ const counter = createMachine({
   on: { add: { actions: assign({ count: ({ context }) => context.count + 1 }) } },
 });
 
-/** Studies endless counters. The plain search stops at once, and the turns when the memory is full. */
+/**
+ * Studies endless counters. The plain search stops at once, and the turns when the memory is full.
+ */
 async function checksBelow(limit: number) {
   const protocol = defineProtocol({
     id: 'counters',

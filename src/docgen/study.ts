@@ -52,13 +52,19 @@ export interface Found {
   readonly checks: ReadonlyMap<string, PageCheck>;
   /** The explored steps of the sizes, by the names of their checks. */
   readonly steps: ReadonlyMap<string, CountedSteps>;
-  /** The searches for mutations in the verified sizes, by names such as `mutation no-log in size tiny`. */
+  /**
+   * The searches for mutations in the verified sizes, by names such as
+   * `mutation no-log in size tiny`.
+   */
   readonly trials?: ReadonlyMap<string, TrialOutcome>;
   /** The recorded results that have replaced searches. @hidden */
   readonly recorded?: RecordedResults | undefined;
 }
 
-/** A job for a worker: a check, the search for a mutation in a size, or the drawing of the pages. @internal */
+/**
+ * A job for a worker: a check, the search for a mutation in a size, or the drawing of the pages.
+ * @internal
+ */
 export type ProtocolTask = Pick<StudyOptions, 'recorded'> &
   (
     | CheckTask
@@ -83,7 +89,10 @@ export interface Study {
   readonly steps: readonly ExploredSteps[];
   /** The check of each mutation. */
   readonly mutations: readonly CheckJson[];
-  /** For each of these mutations, one of the sizes that catches it. `defaults` stands for a protocol without sizes. */
+  /**
+   * For each of these mutations, one of the sizes that catches it. `defaults` stands for a protocol
+   * without sizes.
+   */
   readonly caughtIn?: CatchingSizes;
   /** The recorded results of a bundled protocol. @hidden */
   readonly recorded?: RecordedResults | undefined;
@@ -104,21 +113,33 @@ export interface StudyOptions extends Pick<
   readonly spec: string;
   /** The maximum number of states for the check of a size. */
   readonly statesMax: number;
-  /** The maximum number of states for the check of a mutation, which only has to find a counterexample. */
+  /**
+   * The maximum number of states for the check of a mutation, which only has to find a
+   * counterexample.
+   */
   readonly mutationStatesMax: number;
-  /** With `auto`, searches take turns for some seconds on each protocol that has more states than these limits. */
+  /**
+   * With `auto`, searches take turns for some seconds on each protocol that has more states than
+   * these limits.
+   */
   readonly search?: 'auto' | undefined;
   /** Watches the variables outside the charts while the sizes are checked. @internal */
   readonly variables?: Abilities['variables'];
   /** The results of earlier runs. */
   readonly known?: Found;
-  /** The valid recorded results of a bundled protocol. The study doesn't search for them again. @internal */
+  /**
+   * The valid recorded results of a bundled protocol. The study doesn't search for them again.
+   * @internal
+   */
   readonly recorded?: RecordedResults | undefined;
   /** The sizes and mutations to check. Default: all. */
   readonly selection?: Selection | undefined;
   /** Runs the checks side by side. Its workers call `performDocsTask`. @internal */
   readonly pool?: JobPool<ProtocolTask> | undefined;
-  /** The numbers of states that the checks had before the protocol changed, by name. The longest start first. @internal */
+  /**
+   * The numbers of states that the checks had before the protocol changed, by name. The longest
+   * start first. @internal
+   */
   readonly lengths?: ReadonlyMap<string, number> | undefined;
   /** Called before each check, and during it. */
   readonly onProgress?: (question: Question, distinct: number) => void;
@@ -195,7 +216,10 @@ async function checkAll(protocol: Protocol, options: StudyOptions) {
   return { checks, steps };
 }
 
-/** Starts a check as a job, with an estimate of its length. A size takes longer the more states it has, and a mutation usually ends early. */
+/**
+ * Starts a check as a job, with an estimate of its length. A size takes longer the more states it
+ * has, and a mutation usually ends early.
+ */
 function startCheck(protocol: Protocol, task: CheckTask, options: StudyOptions) {
   const { pool, signal, recorded, statesMax, lengths } = options;
   const { name, choices } = task.question;
@@ -210,9 +234,10 @@ function startCheck(protocol: Protocol, task: CheckTask, options: StudyOptions) 
 }
 
 /**
- * Whether to search only the first states of a size: it is recorded, and too large for the page. The record has its verdicts, but no
- * traces, messages or coverage. The first size is never sampled, because the pictures show its counts. Nor is a size with an option
- * or a fault that no earlier size has.
+ * Whether to search only the first states of a size: it is recorded, and too large for the page.
+ * The record has its verdicts, but no traces, messages or coverage. The first size is never
+ * sampled, because the pictures show its counts. Nor is a size with an option or a fault that no
+ * earlier size has.
  */
 function isSampled(
   protocol: Protocol,
@@ -232,7 +257,10 @@ function isSampled(
   return featuresOf(protocol, size).every((feature) => tried.includes(feature));
 }
 
-/** Whether a sample can replace the whole check. It can't if it contradicts the recorded result, or if no check so far has a trace that the record promises. */
+/**
+ * Whether a sample can replace the whole check. It can't if it contradicts the recorded result, or
+ * if no check so far has a trace that the record promises.
+ */
 function isEnough({ sample }: CheckAnswer, earlier: readonly CheckJson[]): boolean {
   if (sample === undefined) return true;
   const shown = earlier.flatMap(({ properties }) => properties);
@@ -242,7 +270,10 @@ function isEnough({ sample }: CheckAnswer, earlier: readonly CheckJson[]): boole
   );
 }
 
-/** Searches for each mutation in the sizes that have verified its property, until one of them catches it. */
+/**
+ * Searches for each mutation in the sizes that have verified its property, until one of them
+ * catches it.
+ */
 async function tryMutations(
   protocol: Protocol,
   checks: readonly CheckJson[],
@@ -276,7 +307,9 @@ async function tryMutations(
   return trials;
 }
 
-/** For each mutation among the checks, the sizes to try, in order. A recorded mutation needs none. */
+/**
+ * For each mutation among the checks, the sizes to try, in order. A recorded mutation needs none.
+ */
 function trialQuestions(
   protocol: Protocol,
   checks: readonly CheckJson[],
@@ -296,8 +329,9 @@ function trialQuestions(
 }
 
 /**
- * For each property, the trials that can show that a size puts it to the test, if sizes were selected. One that catches its
- * mutation is enough. A mutation that declares a larger model comes last.
+ * For each property, the trials that can show that a size puts it to the test, if sizes were
+ * selected. One that catches its mutation is enough. A mutation that declares a larger model comes
+ * last.
  */
 function sampleQuestions(
   protocol: Protocol,
@@ -321,7 +355,10 @@ function sampleQuestions(
   );
 }
 
-/** The maximum number of mutations to try for one property. A trial that catches nothing costs as much as the check of its size. */
+/**
+ * The maximum number of mutations to try for one property. A trial that catches nothing costs as
+ * much as the check of its size.
+ */
 const sampledMutationsMax = 3;
 
 function trialQuestion(mutation: string, size: string | null): Question {
@@ -345,7 +382,10 @@ function catchingSizes(
   return Object.fromEntries(sizes);
 }
 
-/** The parameters of a size. Of a number, only whether it is zero counts: a second crash rarely takes new transitions. */
+/**
+ * The parameters of a size. Of a number, only whether it is zero counts: a second crash rarely
+ * takes new transitions.
+ */
 function featuresOf({ parameters, sizes }: Protocol, size: string): readonly string[] {
   return Object.entries(parameters).map(([name, parameter]) => {
     const value = sizes[size]?.[name] ?? parameter.default;
@@ -404,7 +444,10 @@ export function inOrder(
   };
 }
 
-/** Names the checks that were cut off, may be vacuous, or didn't come out as the spec expects. No sentences if there are none. */
+/**
+ * Names the checks that were cut off, may be vacuous, or didn't come out as the spec expects. No
+ * sentences if there are none.
+ */
 export function gapTexts(checks: readonly CheckJson[]): readonly string[] {
   const listed = (title: string, isWanted: (check: CheckJson) => boolean) => {
     const names = checks

@@ -24,7 +24,10 @@ export function textHash(content: string): string {
   return createHash('sha256').update(content.replaceAll('\r\n', '\n')).digest('hex');
 }
 
-/** The text of a file, or undefined if it doesn't exist. @throws FaultlineError `FL604` if it can't be read. */
+/**
+ * The text of a file, or undefined if it doesn't exist. @throws FaultlineError `FL604` if it can't
+ * be read.
+ */
 export function read(path: string): string | undefined {
   if (!existsSync(path)) return undefined;
   try {

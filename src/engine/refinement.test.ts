@@ -297,7 +297,10 @@ const judge = createMachine({
 
 const asker = createMachine({ id: 'asker', on: { ask: { actions: emit({ type: 'asked' }) } } });
 
-/** Two processes that start in the same mood, change it one by one, and send messages that depend on it. */
+/**
+ * Two processes that start in the same mood, change it one by one, and send messages that depend on
+ * it.
+ */
 function witnesses(says: (witness: Mood) => Says) {
   const saying = (word: Says) => ({
     guard: ({ context }: { readonly context: Mood }) => says(context) === word,

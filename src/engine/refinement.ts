@@ -32,8 +32,8 @@ import {
 export const judges: Judges = { refines: refinementCheck };
 
 /**
- * What a search looks for: an initial state that maps to no abstract initial state, or else a step that the
- * abstract protocol doesn't allow.
+ * What a search looks for: an initial state that maps to no abstract initial state, or else a step
+ * that the abstract protocol doesn't allow.
  *
  * Cost: two evaluations of the mapping for each step.
  *
@@ -117,12 +117,13 @@ class Abstraction {
   readonly #numbers = new Map<string, number>();
 
   /**
-   * @throws FaultlineError `FL308` if the abstract protocol has too many states. See also `modelOf`.
+   * @throws FaultlineError `FL308` if the abstract protocol has too many states. See also
+   *   `modelOf`.
    */
   constructor(protocol: Protocol, parameters: Readonly<Record<string, unknown>>) {
     const model = modelOf(protocol, { parameters });
-    // Every merged state of the abstract protocol is compared, not a sample, since the verdict on a refinement has no
-    // place to report an incomplete comparison.
+    // Every merged state of the abstract protocol is compared, not a sample, since the verdict on a
+    // refinement has no place to report an incomplete comparison.
     const merging = Merging.ofData(true);
     const limits = { statesMax, depthMax: Infinity, bytesMax: Infinity };
     let system: System;

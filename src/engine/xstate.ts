@@ -16,10 +16,16 @@ import { FaultlineError } from '../base/errors.ts';
 // version may change them, so no other file refers to them directly, and a contract test tries them
 // with the oldest and the newest version.
 
-/** The oldest supported version. Earlier ones lack functions that are used here, or take some steps differently. */
+/**
+ * The oldest supported version. Earlier ones lack functions that are used here, or take some steps
+ * differently.
+ */
 export const oldestXState = [5, 32, 4] as const;
 
-/** Whether a version of XState, such as `5.33.0`, is the oldest supported one or a later one of XState 5. */
+/**
+ * Whether a version of XState, such as `5.33.0`, is the oldest supported one or a later one of
+ * XState 5.
+ */
 export function isSupportedXState(version: string): boolean {
   const parts = version.split(/[.-]/).map(Number);
   const differing = oldestXState.findIndex((part, index) => parts[index] !== part);
@@ -367,8 +373,8 @@ export function assignmentOf(action: unknown): Assignment | undefined {
 }
 
 /**
- * The events that an action emits in a step. Undefined unless `emit` or `enqueueActions` has made the action.
- * It must enqueue nothing but `emit`.
+ * The events that an action emits in a step. Undefined unless `emit` or `enqueueActions` has made
+ * the action. It must enqueue nothing but `emit`.
  */
 export function eventsEmittedBy(action: unknown, step: object): readonly unknown[] | undefined {
   if (!isBuiltIn(action)) return undefined;
@@ -396,7 +402,10 @@ export function isBuiltIn(action: unknown): action is BuiltInAction {
   return Boolean(action) && 'resolve' in (action as object);
 }
 
-/** Resolves an action that doesn't change the snapshot, and passes its effect to the scope. Returns the actions that it enqueues. */
+/**
+ * Resolves an action that doesn't change the snapshot, and passes its effect to the scope. Returns
+ * the actions that it enqueues.
+ */
 export function resolveBuiltIn(
   action: BuiltInAction,
   {
@@ -431,7 +440,10 @@ export const routeType = 'xstate.route';
 /** The type of the event that tells an actor to stop. */
 export const stopType = 'xstate.stop';
 
-/** The types of the events that report what an actor does, by the keys of the transitions that handle them. */
+/**
+ * The types of the events that report what an actor does, by the keys of the transitions that
+ * handle them.
+ */
 export function actorEvents(id: string) {
   return {
     onDone: `xstate.done.actor.${id}`,
@@ -440,7 +452,10 @@ export function actorEvents(id: string) {
   } as const;
 }
 
-/** The key under which a state handles an event of XState, such as `onDone`. Undefined for other events. */
+/**
+ * The key under which a state handles an event of XState, such as `onDone`. Undefined for other
+ * events.
+ */
 export function handlerOf(type: string): keyof ReturnType<typeof actorEvents> | undefined {
   const what = /^xstate\.(done|error|snapshot)\./.exec(type)?.[1];
   return ({ done: 'onDone', error: 'onError', snapshot: 'onSnapshot' } as const)[what ?? ''];
@@ -456,7 +471,10 @@ export function isAfter(name: unknown): boolean {
   return typeof name === 'string' && name.startsWith('xstate.after.');
 }
 
-/** Whether the source of an actor is a name. XState generates names for logic that a state invokes in place. */
+/**
+ * Whether the source of an actor is a name. XState generates names for logic that a state invokes
+ * in place.
+ */
 export function isNamed(src: unknown): src is string {
   return typeof src === 'string' && !src.startsWith('xstate.invoke.');
 }

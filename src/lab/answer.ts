@@ -53,28 +53,36 @@ import type { Search } from '../check/result.ts';
 const bytesMax = 2 ** 30;
 /** After a violation, a check looks for others in this many states. */
 const statesAfterViolation = 200_000;
-/** The work budget of a check with a limit on states, which its searches share. It takes about half a minute. */
+/**
+ * The work budget of a check with a limit on states, which its searches share. It takes about half
+ * a minute.
+ */
 const workMax = 30_000_000;
 /** The work budget of a check that has to end within seconds. */
 const quickWorkMax = 3_000_000;
-/** The number of states that the plain breadth-first search may find before other searches take turns with it. */
+/**
+ * The number of states that the plain breadth-first search may find before other searches take
+ * turns with it.
+ */
 const plainStatesMax = 2_000_000;
 /** A search for a complete bound ends at this many timeouts and stimuli, or at this many states. */
 const boundLimits = { eventsMax: 100, statesMax: 50_000 };
 const plain = { search: 'breadth-first', symmetry: false, depthMax: undefined } as const;
 
 /**
- * Checks whether a protocol can go wrong. The searches start in the initial state, and run in this order:
+ * Checks whether a protocol can go wrong. The searches start in the initial state, and run in this
+ * order:
  *
  * 1. The model with the failures that the reader has allowed.
- * 2. If that model has no violation: one further pause, crash or partition, each alone. Pauses and partitions are assumed to end.
- *    These searches go on until one violates the main property.
- * 3. If that model has too many states: each allowed failure once and alone. Then several searches take turns.
+ * 2. If that model has no violation: one further pause, crash or partition, each alone. Pauses and
+ *    partitions are assumed to end. These searches go on until one violates the main property.
+ * 3. If that model has too many states: each allowed failure once and alone. Then several searches
+ *    take turns.
  * 4. If there is still no answer: all runs up to a bound, which rises as far as it can.
  *
- * The answer is "No" only if the searches are complete, and none has chosen its own bound. Harm is reported before starvation, and an unexpected violation
- * before an expected one. The reported run is a shortest one, except that an endless run begins with a prepared situation
- * if it can.
+ * The answer is "No" only if the searches are complete, and none has chosen its own bound. Harm is
+ * reported before starvation, and an unexpected violation before an expected one. The reported run
+ * is a shortest one, except that an endless run begins with a prepared situation if it can.
  *
  * @param onProgress - Called regularly with the model that is being checked.
  */
@@ -98,7 +106,8 @@ export async function findAnswer(
   let whole = await search(protocol, own, plainLimit);
   const others: (typeof whole)[] = [];
   const isHarmed = () => worstFound([whole, ...others])?.isEndless === false;
-  // One failure may violate only a minor property, and the next one the property that the protocol is about.
+  // One failure may violate only a minor property, and the next one the property that the protocol
+  // is about.
   const isSettled = () => {
     const main = mainProperty(whole.model);
     const isMain = main === undefined || worstFound([whole, ...others])?.property.name === main;
@@ -134,7 +143,8 @@ export async function findAnswer(
     ...(isCut || isHarmed() || others.length === 0 ? [] : [assumed]),
   ];
   const worst = worstFound([whole, ...others]);
-  // The searches with a further pause or partition assume that it ends. For liveness, they don't count as a check of that model.
+  // The searches with a further pause or partition assume that it ends. For liveness, they don't
+  // count as a check of that model.
   const covered = others.flatMap((one) => {
     const { word, line } = headlineOf(one, []);
     const { budgets } = one.settings;
@@ -157,7 +167,10 @@ interface FullSearch extends Searched {
   readonly checked: CheckedModel;
 }
 
-/** If a search has no answer, adds a bound within which all runs can be checked. "The first 100,000 states" tells a reader little. */
+/**
+ * If a search has no answer, adds a bound within which all runs can be checked. "The first 100,000
+ * states" tells a reader little.
+ */
 async function withCompleteBound(
   whole: FullSearch,
   others: readonly Searched[],
@@ -181,7 +194,10 @@ function firstLeftOut(searches: readonly Searched[]): Pick<Headline, 'leftOut'> 
   return leftOut === undefined ? {} : { leftOut };
 }
 
-/** Whether a model has no violation, and is small enough to be checked with one more failure. A model that needed a reduction would then take minutes. */
+/**
+ * Whether a model has no violation, and is small enough to be checked with one more failure. A
+ * model that needed a reduction would then take minutes.
+ */
 function allowsFurther(whole: Searched & { readonly checked: CheckedModel }): boolean {
   const { isReduced = false, options } = whole.checked;
   return isExhausted(whole) && !(isReduced && options.statesMax === plainStatesMax);
@@ -208,7 +224,10 @@ async function checkFurther(
   return { checked: { ...checkedOf(result, settings.spec), options }, texts };
 }
 
-/** The protocol under the assumption that pauses and partitions end. Otherwise, any of them would starve any protocol. */
+/**
+ * The protocol under the assumption that pauses and partitions end. Otherwise, any of them would
+ * starve any protocol.
+ */
 function withRepairs(protocol: Protocol): Protocol {
   const repairs = Object.values({ resume: weak('resume'), heal: weak('heal') } satisfies Record<
     Exclude<RepairKind, 'restart'>,
@@ -221,7 +240,10 @@ function withRepairs(protocol: Protocol): Protocol {
   return { ...protocol, properties: Object.fromEntries(properties) };
 }
 
-/** Whether the settings make a valid model. They don't if they leave out a failure that another failure depends on. */
+/**
+ * Whether the settings make a valid model. They don't if they leave out a failure that another
+ * failure depends on.
+ */
 function isPossible(protocol: Protocol, settings: Settings): boolean {
   try {
     modelFor(protocol, settings);
@@ -232,7 +254,10 @@ function isPossible(protocol: Protocol, settings: Settings): boolean {
   }
 }
 
-/** The run that shows a violation, with its headline. One that never ends begins with a situation of the spec if it can. */
+/**
+ * The run that shows a violation, with its headline. One that never ends begins with a situation of
+ * the spec if it can.
+ */
 function runOf(settings: Settings, found: NonNullable<ReturnType<typeof worstFound>>): Headline {
   const { searched, property, trace, isEndless } = found;
   const { model } = searched;
@@ -280,7 +305,10 @@ export async function checkModel(
   return { ...checkedOf(result, settings.spec), options, ...(isReduced && { isReduced }) };
 }
 
-/** Runs the plan of a check within the memory of a page. A limit on states comes with a limit on work. */
+/**
+ * Runs the plan of a check within the memory of a page. A limit on states comes with a limit on
+ * work.
+ */
 async function checkWith(
   protocol: Protocol,
   asked: AsyncCheckOptions,
@@ -345,7 +373,8 @@ function checkedOf(result: ExplainedCheck, spec: string): Omit<CheckedModel, 'op
 function chosenBoundOf(result: ExplainedCheck): ChosenBound | undefined {
   if (result.offer === undefined) return undefined;
   const { scope, ...accept } = result.offer;
-  // If only time was bounded, the text for `leftOut` already gives the reason: a browser has no zone search.
+  // If only time was bounded, the text for `leftOut` already gives the reason: a browser has no
+  // zone search.
   const isOnlyTime = scope.grid !== undefined && result.growth.length === 0;
   return {
     scope: forPage(scopeText(result, scope)),
@@ -354,7 +383,10 @@ function chosenBoundOf(result: ExplainedCheck): ChosenBound | undefined {
   };
 }
 
-/** Adapts a text of the command line to the page: curly quotes instead of backticks, and commas in numbers. */
+/**
+ * Adapts a text of the command line to the page: curly quotes instead of backticks, and commas in
+ * numbers.
+ */
 function forPage(text: string): string {
   return text.replaceAll(/`(.+?)`/g, '“$1”').replaceAll(/(?<=\d) (?=\d{3}\b)/g, ',');
 }

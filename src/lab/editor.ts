@@ -10,7 +10,8 @@ import type { CreateEditor, EditorModule } from './state/code-editor.ts';
 
 export { EditorPane } from './views/editor-pane.tsx';
 
-// The page loads this file only when the editor is opened, because it is larger than the rest of the lab.
+// The page loads this file only when the editor is opened, because it is larger than the rest of
+// the lab.
 
 /** Opens the user's file in the editor. */
 export const openOwnFile: EditorModule['openOwnFile'] = async () => {

@@ -14,7 +14,10 @@ import { LabPage } from './views/lab-page.tsx';
 
 export { openTraceFile } from './commands/open.ts';
 
-/** Opens the page that an address stands for. A bundled protocol that starts with timers runs at once. */
+/**
+ * Opens the page that an address stands for. A bundled protocol that starts with timers runs at
+ * once.
+ */
 export async function openPage(hash: string): Promise<void> {
   await openAddress(hash);
   const shown = open.value;
@@ -36,7 +39,8 @@ addEventListener('click', ({ target }) => {
   if (target instanceof Element && target.closest('a') !== null) writePendingLink();
 });
 if (specs.value.some(({ isWatched }) => isWatched)) followFile();
-// `faultline run --lab` opens this address. The run continues the protocol that the page opens first.
+// `faultline run --lab` opens this address. The run continues the protocol that the page opens
+// first.
 if (location.search === '?run') {
   const stop = open.subscribe((shown) => {
     if (shown === undefined) return;

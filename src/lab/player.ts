@@ -1,6 +1,7 @@
 /*
- * The script of a page that plays a run: see `playerHtml`. It opens at the step in the address, such as `#7`, or else at the
- * end of a run and at the beginning of a story. A process stays the same element from picture to picture, so that its fill and its bar change smoothly.
+ * The script of a page that plays a run: see `playerHtml`. It opens at the step in the address,
+ * such as `#7`, or else at the end of a run and at the beginning of a story. A process stays the
+ * same element from picture to picture, so that its fill and its bar change smoothly.
  */
 import { themeKey } from '../report/pictures/header.ts';
 
@@ -83,7 +84,10 @@ function offerControls(): void {
   all('ol')[0]?.classList.add('played');
 }
 
-/** Chooses the set of pictures that suits the width of the window, and makes room for the longest caption. */
+/**
+ * Chooses the set of pictures that suits the width of the window, and makes room for the longest
+ * caption.
+ */
 function fit(): void {
   film = films.at(innerWidth <= 640 ? -1 : 0);
   const [width, height] = film?.size ?? [];

@@ -1,12 +1,12 @@
 /**
- * An interactive figure: `<protocol-lab link="#two-phase-commit/tiny?t=0.1">`. Its content, a static picture, is
- * shown until the reader starts it, and always without JavaScript.
+ * An interactive figure: `<protocol-lab link="#two-phase-commit/tiny?t=0.1">`. Its content, a
+ * static picture, is shown until the reader starts it, and always without JavaScript.
  *
- * With `view="stage"`, it shows only the processes and their messages, and plays the steps after the selected one
- * (`s=0` for all) as soon as it is visible.
+ * With `view="stage"`, it shows only the processes and their messages, and plays the steps after
+ * the selected one (`s=0` for all) as soon as it is visible.
  *
- * The element loads the lab next to this file once the button is pressed or, for the stage, once the page is loaded and
- * the element is visible.
+ * The element loads the lab next to this file once the button is pressed or, for the stage, once
+ * the page is loaded and the element is visible.
  */
 class ProtocolLab extends HTMLElement {
   readonly #followTheme = new MutationObserver(() => {
@@ -89,7 +89,8 @@ class ProtocolLab extends HTMLElement {
     frame.src = this.#address;
     frame.addEventListener('load', () => {
       this.#takeTheme();
-      // Only the full lab takes the focus, because the reader has clicked to open it. A figure starts by itself.
+      // Only the full lab takes the focus, because the reader has clicked to open it. A figure
+      // starts by itself.
       if (!this.#isStage) frame.focus();
     });
     return frame;

@@ -28,7 +28,10 @@ import type {
 const progressEveryMs = 100;
 /** Hints explore fewer states than checks, because the reader is waiting. */
 const hintStatesMax = 50_000;
-/** After `firstAdviceMs`, the page gets a hint that may not be a shortest solution. After `adviceMs`, the search for a shortest one ends. */
+/**
+ * After `firstAdviceMs`, the page gets a hint that may not be a shortest solution. After
+ * `adviceMs`, the search for a shortest one ends.
+ */
 const firstAdviceMs = 2000;
 const adviceMs = 20_000;
 // XState builds charts recursively, so the line of the user's file is deep in the stack.
@@ -110,7 +113,10 @@ async function resultOf(
   }
 }
 
-/** Searches for a solution of a task. If that takes long, the page first gets a solution that follows the author's. */
+/**
+ * Searches for a solution of a task. If that takes long, the page first gets a solution that
+ * follows the author's.
+ */
 function advise(task: TutoredTask, step: Step): Advice {
   const startedAt = performance.now();
   let isTold = false;

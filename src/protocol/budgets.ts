@@ -1,15 +1,17 @@
 /**
- * Budgets for work. A source is one type of stimulus, or one timer, of a role, and its budget lets each process take it
- * at most k times. The step beyond a budget stays enabled and only leaves the bounds of the check, as with a
- * constraint. So a budget never causes a deadlock or a fair cycle. See ADR 40.
+ * Budgets for work. A source is one type of stimulus, or one timer, of a role, and its budget lets
+ * each process take it at most k times. The step beyond a budget stays enabled and only leaves the
+ * bounds of the check, as with a constraint. So a budget never causes a deadlock or a fair cycle.
+ * See ADR 40.
  */
 import { memoize } from '../base/maps.ts';
 import type { Model } from './model.ts';
 import type { View } from './view.ts';
 
 /**
- * How often each process of a role may take a stimulus or a timer, by role and then by the type of the stimulus or the
- * name of the timer. Restarts don't refill a budget, and a step that changes nothing is free.
+ * How often each process of a role may take a stimulus or a timer, by role and then by the type of
+ * the stimulus or the name of the timer. Restarts don't refill a budget, and a step that changes
+ * nothing is free.
  *
  * @example
  * const budgets: Budgets = { writer: { begin: 3 }, server: { electionTimeout: 2 } };
@@ -47,7 +49,10 @@ export function budgetFor(budgets: Budgets | undefined, { role, name }: WorkSour
   return own?.max ?? Infinity;
 }
 
-/** For the budgets of a model, the stimuli and timers whose budget a step has exceeded. Copies of a model share their `budgets`. */
+/**
+ * For the budgets of a model, the stimuli and timers whose budget a step has exceeded. Copies of a
+ * model share their `budgets`.
+ */
 const exceeded = new WeakMap<Budgets, Set<string>>();
 
 /** Records that a search has found a step beyond the budget of a source. */
@@ -69,7 +74,10 @@ export const withoutBudgets = memoize((model: Model): Model => {
   return budgets === undefined ? model : unlimited;
 });
 
-/** The key of the function by which a view tells whether a budget is exceeded. Only the views of a search have it. */
+/**
+ * The key of the function by which a view tells whether a budget is exceeded. Only the views of a
+ * search have it.
+ */
 export const overBudgetTest = Symbol.for('faultline.overBudgetTest');
 
 /** Whether the step into a state has exceeded a budget. */

@@ -3,17 +3,17 @@ import { FaultlineError, requireKeys, type Keys } from '../base/errors.ts';
 import { isRecord } from './records.ts';
 
 /**
- * A change to a chart's configuration, merged into it key by key. `undefined` removes a key. In `states`, a path such as
- * `'trying.asking'` leads to a state inside another one. Items of a list are changed by their index:
- * `actions: { 1: undefined }` removes the second action.
+ * A change to a chart's configuration, merged into it key by key. `undefined` removes a key. In
+ * `states`, a path such as `'trying.asking'` leads to a state inside another one. Items of a list
+ * are changed by their index: `actions: { 1: undefined }` removes the second action.
  */
 export interface ChartPatch {
   readonly [key: string]: unknown;
 }
 
 /**
- * What a mutation changes in a chart: guards, actions, actors and delays by name, as in XState's `chart.provide(…)`, and
- * parts of the configuration, as in {@link alterChart}.
+ * What a mutation changes in a chart: guards, actions, actors and delays by name, as in XState's
+ * `chart.provide(…)`, and parts of the configuration, as in {@link alterChart}.
  */
 export type ChartChange<Chart extends AnyStateMachine = AnyStateMachine> = Omit<
   Provided<Chart>,
@@ -36,7 +36,9 @@ export type ChartChange<Chart extends AnyStateMachine = AnyStateMachine> = Omit<
 type Provided<Chart extends AnyStateMachine> = Parameters<Chart['provide']>[0];
 type Actions<Chart extends AnyStateMachine> = NonNullable<Provided<Chart>['actions']>;
 
-/** Matches an action such as `assign({})`, whose type TypeScript infers before it knows the chart. */
+/**
+ * Matches an action such as `assign({})`, whose type TypeScript infers before it knows the chart.
+ */
 interface MadeBeforehand {
   readonly _out_TActor?: unknown;
 }
@@ -60,7 +62,8 @@ const changeKeys: Keys<ChartChange> = {
 /**
  * The chart with the change of a mutation.
  *
- * @throws FaultlineError `FL108` for an unknown key, `FL211` when XState does not accept the result.
+ * @throws FaultlineError `FL108` for an unknown key, `FL211` when XState does not accept the
+ *   result.
  */
 export function changedChart(
   chart: AnyStateMachine,
@@ -74,7 +77,8 @@ export function changedChart(
 }
 
 /**
- * Copies a chart with part of its configuration changed, for example to add an option to a protocol.
+ * Copies a chart with part of its configuration changed, for example to add an option to a
+ * protocol.
  *
  * To replace only the implementation of an effect, guard or delay, use XState's `chart.provide(…)`.
  *
@@ -87,7 +91,8 @@ export function changedChart(
  * alterChart(participant, { states: { prepared: { after: { decisionTimeout: 'aborted' } } } });
  */
 export function alterChart<Chart extends AnyStateMachine>(chart: Chart, patch: ChartPatch): Chart {
-  // The chart may come from another copy of XState than ours, so the copy is made by the chart's own class.
+  // The chart may come from another copy of XState than ours, so the copy is made by the chart's
+  // own class.
   const Machine = chart.constructor as new (config: unknown, implementations: unknown) => Chart;
   try {
     const config = withPathKept(merge(chart.config, patch), chart.config);
@@ -104,7 +109,10 @@ export function alterChart<Chart extends AnyStateMachine>(chart: Chart, patch: C
   }
 }
 
-/** Takes the states that a patch has removed out of the main path, which a picture would refuse otherwise. */
+/**
+ * Takes the states that a patch has removed out of the main path, which a picture would refuse
+ * otherwise.
+ */
 function withPathKept(config: unknown, before: unknown): unknown {
   const { meta } = config as { meta?: { faultline?: { mainPath?: unknown } } };
   const path = meta?.faultline?.mainPath;

@@ -22,8 +22,8 @@ export type FaultChoices = {
 };
 
 /**
- * The starting point for an option that changes a fault that the protocol doesn't declare: a fault that never
- * occurs.
+ * The starting point for an option that changes a fault that the protocol doesn't declare: a fault
+ * that never occurs.
  */
 const absentFaults = {
   crash: { max: 0 },
@@ -48,7 +48,10 @@ export function chosenFaults(declared: Faults, chosen: FaultChoices): Faults {
   return { ...Object.fromEntries(faults), ...(total !== undefined && { total }) };
 }
 
-/** The changes to declared settings that a choice implies, because these settings would contradict it. */
+/**
+ * The changes to declared settings that a choice implies, because these settings would contradict
+ * it.
+ */
 function impliedBy({ crash = {}, partition = {} }: FaultChoices, declared: Faults): FaultChoices {
   return {
     crash: {
@@ -73,11 +76,19 @@ export interface TimedFaults extends AllowedFaults {
   readonly time: Time;
 }
 
-/** The faults, timing and connections of a model, which decide whether a fault adds any behavior. */
+/**
+ * The faults, timing and connections of a model, which decide whether a fault adds any behavior.
+ */
 interface Setting extends TimedFaults {
-  /** Whether some connections keep their order and deliver each message once, whatever the network does. */
+  /**
+   * Whether some connections keep their order and deliver each message once, whatever the network
+   * does.
+   */
   readonly hasConnections: boolean;
-  /** Whether drift comes from an option. Drift that a protocol declares without timed timeouts is probably a mistake, so it is kept for validation. */
+  /**
+   * Whether drift comes from an option. Drift that a protocol declares without timed timeouts is
+   * probably a mistake, so it is kept for validation.
+   */
   readonly isDriftChosen: boolean;
 }
 

@@ -1,26 +1,34 @@
 import { controlDate } from '../base/global-wrappers.ts';
 
 /**
- * What `Date.now()` gives when a behavior begins: 12 October 2012, 0:00 UTC. As in production, 0 is long past. Times are also
- * far from any other number in a model, so they can be recognized in its data.
+ * What `Date.now()` gives when a behavior begins: 12 October 2012, 0:00 UTC. As in production, 0 is
+ * long past. Times are also far from any other number in a model, so they can be recognized in its
+ * data.
  */
 export const startTime = 1_350_000_000_000;
 
 const dayMs = 86_400_000;
 
-/** The milliseconds from {@link startTime} to a number that is a time of a model. Undefined for other numbers. */
+/**
+ * The milliseconds from {@link startTime} to a number that is a time of a model. Undefined for
+ * other numbers.
+ */
 export function sinceStart(time: number): number | undefined {
   const ms = time - startTime;
   return ms > -dayMs && ms < 100 * dayMs ? ms : undefined;
 }
 
-/** Whether a number of milliseconds looks like what the real clock shows: a date from 2023 to 2036. In seconds, 2^31 is later. */
+/**
+ * Whether a number of milliseconds looks like what the real clock shows: a date from 2023 to 2036.
+ * In seconds, 2^31 is later.
+ */
 export function isRealDate(time: number): boolean {
   return time > 1.7e12 && time < 2.1e12;
 }
 
 /**
- * The latest time in some data, in milliseconds since 1970. It may be stored in milliseconds, in seconds, as a date or as ISO text.
+ * The latest time in some data, in milliseconds since 1970. It may be stored in milliseconds, in
+ * seconds, as a date or as ISO text.
  *
  * @param isTime - Which numbers count. By default, the times of a model.
  */
@@ -79,7 +87,10 @@ export function exactDurationText(ms: number): string {
 const timeInText =
   /("?)(?<![\w.])(13\d{11}|13\d{8}(?:\.\d{1,3})?|201[23]-\d\d-\d\dT[\d:.]{8,12}Z)(?!\w|\.\d)\1/g;
 
-/** A text for people, in which each time of a model is written as by {@link timeText}, whatever its format. */
+/**
+ * A text for people, in which each time of a model is written as by {@link timeText}, whatever its
+ * format.
+ */
 export function withTimeTexts(text: string): string {
   if (!text.includes('13') && !text.includes('2012-')) return text;
   return text.replace(timeInText, (whole, _, written: string) => {
@@ -93,7 +104,10 @@ export function withTimeTexts(text: string): string {
   });
 }
 
-/** Like {@link withTimeTexts}, for the labels in saved traces and links. It only rewrites recent times in milliseconds, because stored labels must stay the same. */
+/**
+ * Like {@link withTimeTexts}, for the labels in saved traces and links. It only rewrites recent
+ * times in milliseconds, because stored labels must stay the same.
+ */
 export function withTimeLabels(text: string): string {
   if (!text.includes('13')) return text;
   return text.replace(/(?<![\w.])13\d{11}(?![\w.])/g, (digits) =>

@@ -1,4 +1,7 @@
-/** What a protocol can declare about its environment: the network, the faults and the passing of time. */
+/**
+ * What a protocol can declare about its environment: the network, the faults and the passing of
+ * time.
+ */
 import type { Keys } from '../base/errors.ts';
 import type { ProcessId } from './role.ts';
 import type { CountedFaults, FaultCounts } from './view.ts';
@@ -25,26 +28,26 @@ export interface Budget extends FaultScope {
  * - `unordered`: a multiset. Any message can be delivered next.
  * - `fifo`: one queue for each ordered pair of processes.
  * - `set`: sending a message that is already in flight has no effect.
- * - `connections`: like `fifo`, but a crash, partition or loss breaks the connection between two processes and discards its
- *   in-flight messages. Each end then gets `disconnected`, and later `connected`. Only `expectNoViolation` and
- *   `faultline walk` support it.
+ * - `connections`: like `fifo`, but a crash, partition or loss breaks the connection between two
+ *   processes and discards its in-flight messages. Each end then gets `disconnected`, and later
+ *   `connected`. Only `expectNoViolation` and `faultline walk` support it.
  */
 export interface Network {
   /**
-   * Which message can arrive next: any (`unordered`), or the oldest from each sender (`fifo`). A `set` is unordered, and merges
-   * equal messages. `connections` are like `fifo`, but can break.
+   * Which message can arrive next: any (`unordered`), or the oldest from each sender (`fifo`). A
+   * `set` is unordered, and merges equal messages. `connections` are like `fifo`, but can break.
    */
   readonly order: 'unordered' | 'fifo' | 'set' | 'connections';
   /**
-   * Whether delivery removes a message. `consumes` (the default) removes it. `keeps`, for `set` only, leaves it in
-   * flight forever, as in Lamport's specifications. A message is then delivered only when the receiver's chart has a
-   * transition for it.
+   * Whether delivery removes a message. `consumes` (the default) removes it. `keeps`, for `set`
+   * only, leaves it in flight forever, as in Lamport's specifications. A message is then delivered
+   * only when the receiver's chart has a transition for it.
    */
   readonly delivery?: 'consumes' | 'keeps';
   /**
-   * What happens to a message for which the receiver's current state has no transition. `consumed` (the default):
-   * it is delivered and ignored. `deferred`: it stays in flight until the chart has a transition for it. Not
-   * available in a `fifo` network.
+   * What happens to a message for which the receiver's current state has no transition. `consumed`
+   * (the default): it is delivered and ignored. `deferred`: it stays in flight until the chart has
+   * a transition for it. Not available in a `fifo` network.
    *
    * Source: Desai, Gupta, Jackson, Qadeer, Rajamani & Zufferey, "P: safe asynchronous event-driven
    * programming", PLDI 2013 (deferred events).
@@ -54,7 +57,10 @@ export interface Network {
   readonly loss?: Budget;
   /** How many extra deliveries can occur. None by default. */
   readonly duplication?: Budget;
-  /** In a `fifo` network, how many messages can overtake all messages ahead of them. None by default. */
+  /**
+   * In a `fifo` network, how many messages can overtake all messages ahead of them. None by
+   * default.
+   */
   readonly reordering?: Budget;
 }
 
@@ -64,24 +70,28 @@ export interface CrashFault extends Budget {
   readonly atOnce?: number;
   /** Whether a crashed process can restart with its durable data. False by default. */
   readonly restart?: boolean;
-  /** How many restarts can lose the durable data as well, as after a disk failure. None by default. */
+  /**
+   * How many restarts can lose the durable data as well, as after a disk failure. None by default.
+   */
   readonly amnesia?: number | 'unbounded';
   /**
-   * Whether a process can crash during a step. The durable data is then as the step has written it so far, any
-   * subset of the messages sent so far has left (in a `fifo` network, none without those before it), and monitors have observed the events emitted so far. False by
-   * default: a process crashes only between steps.
+   * Whether a process can crash during a step. The durable data is then as the step has written it
+   * so far, any subset of the messages sent so far has left (in a `fifo` network, none without
+   * those before it), and monitors have observed the events emitted so far. False by default: a
+   * process crashes only between steps.
    */
   readonly cutsBroadcast?: boolean;
   /**
-   * Whether these processes have no disk, and know of a restart in another way, such as by their new connection. `amnesia` then
-   * adds nothing, and `input.recovered` is defined after it. False by default.
+   * Whether these processes have no disk, and know of a restart in another way, such as by their
+   * new connection. `amnesia` then adds nothing, and `input.recovered` is defined after it. False
+   * by default.
    */
   readonly diskless?: boolean;
 }
 
 /**
- * A process stops for a while: it receives nothing, does nothing, and its timers don't fire. The other
- * processes, the network and time continue.
+ * A process stops for a while: it receives nothing, does nothing, and its timers don't fire. The
+ * other processes, the network and time continue.
  */
 export type PauseFault = Budget;
 
@@ -96,37 +106,45 @@ export type PauseFault = Budget;
 export type PartitionShape = 'isolated' | 'halves' | 'oneWay' | 'bridge';
 
 /**
- * Network partitions, one at a time. The scope names the processes that can be separated. All other processes
- * can always communicate.
+ * Network partitions, one at a time. The scope names the processes that can be separated. All other
+ * processes can always communicate.
  */
 export interface PartitionFault extends FaultScope {
   /** The maximum number of partitions in one behavior. */
   readonly max: number | 'unbounded';
   /**
-   * The allowed shapes, by default `isolated` and `halves`. A list of groups is a shape of its own: two processes
-   * in these groups can reach each other if they share a group.
+   * The allowed shapes, by default `isolated` and `halves`. A list of groups is a shape of its own:
+   * two processes in these groups can reach each other if they share a group.
    */
   readonly shapes?: readonly (PartitionShape | readonly (readonly ProcessId[])[])[];
   /**
-   * What happens to messages across the cut. `held` (the default): they are delivered after the partition heals.
-   * `dropped`: messages in flight are lost, and so are messages sent during the partition.
+   * What happens to messages across the cut. `held` (the default): they are delivered after the
+   * partition heals. `dropped`: messages in flight are lost, and so are messages sent during the
+   * partition.
    */
   readonly messages?: 'held' | 'dropped';
   /** Whether a partition can heal. True by default. */
   readonly heal?: boolean;
-  /** Whether every liveness property assumes that a partition eventually heals. False by default: it may last forever. */
+  /**
+   * Whether every liveness property assumes that a partition eventually heals. False by default: it
+   * may last forever.
+   */
   readonly mustHeal?: boolean;
 }
 
 /**
- * Clocks that run fast or slow, so that timers fire early or late. With each tick of time, a clock moves by one tick, or
- * by none or two if it drifts. A timer can be off by twice `ticks`: the clock may be behind when the timer starts and
- * ahead when it fires. Needs `timed` timeouts.
+ * Clocks that run fast or slow, so that timers fire early or late. With each tick of time, a clock
+ * moves by one tick, or by none or two if it drifts. A timer can be off by twice `ticks`: the clock
+ * may be behind when the timer starts and ahead when it fires. Needs `timed` timeouts.
  */
 export interface DriftFault extends FaultScope {
   /** How many ticks a clock can be ahead of or behind real time. */
   readonly ticks: number;
-  /** The maximum number of one-tick errors, over all clocks. If the model reads the clock, each tick that a clock is off at the start counts. Otherwise, errors count only while a timer runs. `unbounded` by default. */
+  /**
+   * The maximum number of one-tick errors, over all clocks. If the model reads the clock, each tick
+   * that a clock is off at the start counts. Otherwise, errors count only while a timer runs.
+   * `unbounded` by default.
+   */
   readonly max?: number | 'unbounded';
 }
 
@@ -148,21 +166,23 @@ export interface Faults {
 export interface Time {
   /**
    * - `nondeterministic` (the default): a running timer can fire at any moment.
-   * - `accurate`: a timer whose role declares which processes it `awaits` fires only if none of them can answer any
-   *   more, and no message from any of them to the waiting process is on its way.
+   * - `accurate`: a timer whose role declares which processes it `awaits` fires only if none of
+   *   them can answer any more, and no message from any of them to the waiting process is on its
+   *   way.
    * - `timed`: time passes in ticks. A timer fires when its delay has passed, before the next tick.
    */
   readonly timeouts: 'nondeterministic' | 'accurate' | 'timed';
   /** How many units of the charts' delays make one tick, 1 by default. Needs `timed` timeouts. */
   readonly tick?: number;
   /**
-   * The maximum delivery time in ticks. A message is delivered before more time passes, unless its receiver is down,
-   * paused or cut off. No limit by default. Needs `timed` timeouts.
+   * The maximum delivery time in ticks. A message is delivered before more time passes, unless its
+   * receiver is down, paused or cut off. No limit by default. Needs `timed` timeouts.
    */
   readonly delayMax?: number;
   /**
-   * For how many ticks time passes in a model that reads the clock. With it, time is part of the state, and a verdict holds in
-   * bounds. By default, a check covers all time if it can, and otherwise offers a horizon. Needs `timed` timeouts.
+   * For how many ticks time passes in a model that reads the clock. With it, time is part of the
+   * state, and a verdict holds in bounds. By default, a check covers all time if it can, and
+   * otherwise offers a horizon. Needs `timed` timeouts.
    */
   readonly horizon?: number;
 }
@@ -188,8 +208,8 @@ type FaultKindEntry = FaultColumns &
     | {
         readonly target: 'message';
         /**
-         * The networks in which the fault can occur: those with `fifo` order, or those whose delivery `consumes`
-         * messages.
+         * The networks in which the fault can occur: those with `fifo` order, or those whose
+         * delivery `consumes` messages.
          */
         readonly needs: 'fifo' | 'consumes';
       }
@@ -217,7 +237,10 @@ interface FaultColumns {
   /** The action that repairs the fault, and whether the declaration allows that. */
   readonly repair?: {
     readonly action: string;
-    /** The title of the repair's button in the lab, and why the repair may be impossible at the moment. */
+    /**
+     * The title of the repair's button in the lab, and why the repair may be impossible at the
+     * moment.
+     */
     readonly title: string;
     readonly whyNot: string;
     readonly isAllowed: (declared: AllowedFaults) => boolean;
@@ -227,8 +250,8 @@ interface FaultColumns {
   /** The names of one occurrence and of several. */
   readonly noun: readonly [one: string, many: string];
   /**
-   * How to cause the fault, and why that may be impossible at the moment. Faults without this have no steps of their
-   * own.
+   * How to cause the fault, and why that may be impossible at the moment. Faults without this have
+   * no steps of their own.
    */
   readonly cause?: { readonly title: string; readonly whyNot: string };
 }
@@ -254,8 +277,9 @@ const partitionKeys: Keys<PartitionFault> = {
 const driftKeys: Keys<DriftFault> = { ...scopeKeys, ticks: true, max: true };
 
 /**
- * Everything that differs between kinds of faults, except their steps and their command-line options. To add a kind, add
- * it to {@link FaultKind}: the compiler then reports each place that needs a decision.
+ * Everything that differs between kinds of faults, except their steps and their command-line
+ * options. To add a kind, add it to {@link FaultKind}: the compiler then reports each place that
+ * needs a decision.
  */
 export const faultKinds = {
   drop: {
@@ -445,7 +469,10 @@ export function withoutUnused(faults: Faults): Faults {
   );
 }
 
-/** Whether states count the faults of a kind. Faults without a limit aren't counted, because that would make the state space infinite. */
+/**
+ * Whether states count the faults of a kind. Faults without a limit aren't counted, because that
+ * would make the state space infinite.
+ */
 export function isCounted(declared: AllowedFaults, kind: FaultKind): boolean {
   const budget = budgetOf(declared, kind);
   const isLimited = budget?.maxEach !== undefined || declared.faults.total !== undefined;
@@ -469,7 +496,10 @@ function byCounter<Value>(
   return Object.fromEntries(values) as Record<FaultTable[FaultKind]['counter'], Value>;
 }
 
-/** The budget of amnesia. It has the scope of crashes, because only a process that can crash can lose its durable data. */
+/**
+ * The budget of amnesia. It has the scope of crashes, because only a process that can crash can
+ * lose its durable data.
+ */
 function amnesiaBudget(crash: CrashFault | undefined): Budget | undefined {
   if (crash?.amnesia === undefined) return undefined;
   const { amnesia: max, roles, processes } = crash;
@@ -498,7 +528,9 @@ function keysUnder<Part extends 'network' | 'faults'>(
   return Object.fromEntries(keys) as Record<KeysUnder<Part>, true>;
 }
 
-/** The keys that a network can have. The compiler reports a fault that isn't in {@link faultKinds}. */
+/**
+ * The keys that a network can have. The compiler reports a fault that isn't in {@link faultKinds}.
+ */
 export const networkKeys: Keys<Network> = {
   order: true,
   delivery: true,
@@ -528,11 +560,14 @@ export function isInScope(
 /**
  * One way to split the network.
  *
- * Two processes that are both in groups can reach each other if they share a group. A `oneWay` partition has two
- * groups: messages from the first to the second are blocked, and all others pass.
+ * Two processes that are both in groups can reach each other if they share a group. A `oneWay`
+ * partition has two groups: messages from the first to the second are blocked, and all others pass.
  */
 export interface Partition {
-  /** The groups of processes. Two processes in these groups can reach each other if they share a group. */
+  /**
+   * The groups of processes. Two processes in these groups can reach each other if they share a
+   * group.
+   */
   readonly groups: readonly (readonly ProcessId[])[];
   /** Whether only the messages from the first group to the second are blocked. */
   readonly oneWay: boolean;
@@ -595,7 +630,10 @@ function partitionsOfShape(shape: PartitionShape, ids: readonly ProcessId[]): re
   }
 }
 
-/** Every split into two groups whose sizes differ by at most one. The first group has the first process. */
+/**
+ * Every split into two groups whose sizes differ by at most one. The first group has the first
+ * process.
+ */
 function halvesOf(ids: readonly ProcessId[]): readonly (readonly (readonly ProcessId[])[])[] {
   const smaller = Math.floor(ids.length / 2);
   const sizes = new Set([smaller, ids.length - smaller]);

@@ -1,15 +1,19 @@
 import { modelForRuns } from './model.ts';
 import type { Protocol } from './protocol.ts';
 
-/** The names of the parts of a protocol that belong to its core. All other parts belong to its options. */
+/**
+ * The names of the parts of a protocol that belong to its core. All other parts belong to its
+ * options.
+ */
 export type Core = Readonly<
   Record<'parameters' | 'mutations' | 'sizes' | 'properties', readonly string[]>
 >;
 
 /**
- * Finds the core of a protocol: the parameters and mutations without a `group`, the sizes that use no option,
- * and the properties that one of these sizes asks. Without such a size, the default parameters decide. A situation that
- * only an option can reach belongs to the options, even if the core asks it and expects it to be unreachable.
+ * Finds the core of a protocol: the parameters and mutations without a `group`, the sizes that use
+ * no option, and the properties that one of these sizes asks. Without such a size, the default
+ * parameters decide. A situation that only an option can reach belongs to the options, even if the
+ * core asks it and expects it to be unreachable.
  */
 export function coreOf(protocol: Protocol): Core {
   const parameters = namesIn(protocol.parameters, ({ group }) => group === undefined);
@@ -27,7 +31,10 @@ export function coreOf(protocol: Protocol): Core {
   return { parameters, mutations, sizes, properties: all.filter((name) => asked.includes(name)) };
 }
 
-/** The titles of a protocol's options, in the order in which its parameters and then its mutations name them. */
+/**
+ * The titles of a protocol's options, in the order in which its parameters and then its mutations
+ * name them.
+ */
 export function groupsOf({ parameters, mutations }: Protocol): readonly string[] {
   const parts = [...Object.values(parameters), ...Object.values(mutations)];
   return [...new Set(parts.flatMap(({ group }) => group ?? []))];

@@ -93,7 +93,8 @@ describe('linearization', () => {
     expect(linearization(history, versions)).toHaveLength(1);
   });
 
-  // 8 writes have 8! = 40 320 orders. A write that is overwritten only uses up a call, so the search drops it.
+  // 8 writes have 8! = 40 320 orders. A write that is overwritten only uses up a call, so the
+  // search drops it.
   it('does not try again what was hopeless', () => {
     const writers = Array.from({ length: 8 }, (_, at) => `w${at}`);
     const writes = writers.map((id): Event => [id, { write: id }]);

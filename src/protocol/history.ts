@@ -11,22 +11,24 @@ export interface Operation<Call = unknown, Answer = unknown> {
   /** The request. */
   readonly call: Call;
   /**
-   * The response. Missing while the operation is pending. A pending operation may already have taken effect.
+   * The response. Missing while the operation is pending. A pending operation may already have
+   * taken effect.
    */
   readonly answer?: Answer;
   /**
-   * For each other client, how many of its operations had completed when this one was called. Zero if left
-   * out.
+   * For each other client, how many of its operations had completed when this one was called. Zero
+   * if left out.
    */
   readonly after: Readonly<Record<string, number>>;
 }
 
 /**
- * The operations of each client, in order. One that is pending although the client has called another is abandoned, for
- * example because the client has crashed.
+ * The operations of each client, in order. One that is pending although the client has called
+ * another is abandoned, for example because the client has crashed.
  *
- * Two runs have the same history if every operation follows the same completed operations. This is all that
- * `linearization` needs to know about real time, and it keeps the number of monitor states small.
+ * Two runs have the same history if every operation follows the same completed operations. This is
+ * all that `linearization` needs to know about real time, and it keeps the number of monitor states
+ * small.
  */
 export type History<Call = unknown, Answer = unknown> = Readonly<
   Record<string, readonly Operation<Call, Answer>[]>
@@ -35,7 +37,8 @@ export type History<Call = unknown, Answer = unknown> = Readonly<
 /**
  * The history after a client calls an operation.
  *
- * If the client has a pending operation, it is abandoned: it can still take effect at any time, or never.
+ * If the client has a pending operation, it is abandoned: it can still take effect at any time, or
+ * never.
  */
 export function withCall<Call, Answer>(
   history: History<Call, Answer>,
@@ -51,7 +54,8 @@ export function withCall<Call, Answer>(
 }
 
 /**
- * The history after a client receives the response to its pending operation. Unchanged if it receives its last response again.
+ * The history after a client receives the response to its pending operation. Unchanged if it
+ * receives its last response again.
  *
  * @throws FaultlineError `FL107` for any other response to a client without a pending operation.
  */
@@ -94,7 +98,9 @@ export interface SequentialObject<State, Call, Answer> {
   readonly invoke: (state: State, call: Call) => { readonly state: State; readonly answer: Answer };
 }
 
-/** A text that is the same for responses that are equal as data, regardless of the order of keys. */
+/**
+ * A text that is the same for responses that are equal as data, regardless of the order of keys.
+ */
 export function answerKey(answer: unknown): string {
   const data = jsonData(answer);
   // A replacer makes `stringify` several times slower.

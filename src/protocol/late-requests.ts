@@ -1,7 +1,9 @@
 /**
  * Models the requests of a crashed client that run after the requests of its restart: see ADR 39.
  *
- * A client's queue to a ready-made server holds its old requests, `connectionClosed`, and then its new requests. A new request can overtake the old ones. These then get a mark, and the server doesn't answer them.
+ * A client's queue to a ready-made server holds its old requests, `connectionClosed`, and then its
+ * new requests. A new request can overtake the old ones. These then get a mark, and the server
+ * doesn't answer them.
  */
 import { strictPolicy } from './policy.ts';
 import type { Envelope, ProcessId, Role } from './role.ts';
@@ -10,13 +12,21 @@ import { connectionClosed } from './server.ts';
 
 /** How a server treats the requests of a connection that has closed. */
 export interface LateRequestTraits {
-  /** The types of the requests that have an effect without their connection. The others end with it. */
+  /**
+   * The types of the requests that have an effect without their connection. The others end with it.
+   */
   readonly types: readonly string[];
-  /** The types of the messages that such a request can cause on the client's new connection, such as the events of watches. */
+  /**
+   * The types of the messages that such a request can cause on the client's new connection, such as
+   * the events of watches.
+   */
   readonly events: readonly string[];
 }
 
-/** The field that marks a message whose sender has restarted. It names that sender, because a chart may pass the message on. */
+/**
+ * The field that marks a message whose sender has restarted. It names that sender, because a chart
+ * may pass the message on.
+ */
 export function markOf(sender: ProcessId): { readonly fromEarlierLife: ProcessId } {
   return { fromEarlierLife: sender };
 }
@@ -39,22 +49,29 @@ export interface LateRequest {
 
 /** The message `connectionClosed`, if requests of the client's earlier lives follow it. */
 export interface LateClosing {
-  /** For each new value of `lateConnection`, the number that this connection had so far, or {@link openConnection} for the connection that closes now. A lower number stands for a connection of which the server has seen nothing. */
+  /**
+   * For each new value of `lateConnection`, the number that this connection had so far, or
+   * {@link openConnection} for the connection that closes now. A lower number stands for a
+   * connection of which the server has seen nothing.
+   */
   readonly lateConnections?: readonly number[];
 }
 
 /** The connection that a server has with a client, in {@link LateClosing}. */
 export const openConnection = -1;
 
-/** A message in the queue after an overtaking: the index that it had before, and the fields that it gains. */
+/**
+ * A message in the queue after an overtaking: the index that it had before, and the fields that it
+ * gains.
+ */
 export interface Requeued {
   readonly at: number;
   readonly fields?: object;
 }
 
 /**
- * A client's queue after the request at an index has overtaken those of the client's earlier lives. Undefined unless it is
- * directly behind them, and one of them has an effect.
+ * A client's queue after the request at an index has overtaken those of the client's earlier lives.
+ * Undefined unless it is directly behind them, and one of them has an effect.
  */
 export function overtaking(
   { types }: LateRequestTraits,

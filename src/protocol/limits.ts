@@ -1,14 +1,25 @@
-/** Lets a protocol declare what its model leaves out, so that a passing result can say what it doesn't cover. */
+/**
+ * Lets a protocol declare what its model leaves out, so that a passing result can say what it
+ * doesn't cover.
+ */
 import { requireShape, shape } from './shape.ts';
 import { allFaultKinds, type FaultKind } from './faults.ts';
 
-/** What a model leaves out. A result that has no violation shows it, after the faults that weren't tried. */
+/**
+ * What a model leaves out. A result that has no violation shows it, after the faults that weren't
+ * tried.
+ */
 export interface ModelLimits {
   /** What the `constraint` allows, in the protocol's terms: `'2 terms and 1 entry'`. */
   readonly bounds?: string | undefined;
-  /** Each rule of the protocol's source that the model changes or leaves out, as a clause: `'the coordinator has no vote'`. */
+  /**
+   * Each rule of the protocol's source that the model changes or leaves out, as a clause:
+   * `'the coordinator has no vote'`.
+   */
   readonly differs?: readonly string[] | undefined;
-  /** A fault that is known to break the protocol. A model that has this fault doesn't mention it. */
+  /**
+   * A fault that is known to break the protocol. A model that has this fault doesn't mention it.
+   */
   readonly brokenBy?: BreakingFault | undefined;
   /** A size that covers more than this model. */
   readonly stronger?: string | undefined;

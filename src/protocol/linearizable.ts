@@ -20,7 +20,10 @@ import type { Fixed } from './records.ts';
  * instant.
  */
 export interface Told<Call, Answer> {
-  /** The client's name. If it calls again without a response, its earlier call can still take effect, or never. */
+  /**
+   * The client's name. If it calls again without a response, its earlier call can still take
+   * effect, or never.
+   */
   readonly client: string;
   readonly call?: Call;
   readonly answer?: Answer;
@@ -42,13 +45,13 @@ export type Heard<Call, Answer> = Readonly<
 /**
  * Declares a monitor that checks linearizability. It records the calls and responses of all
  * clients, and reports a violation when no sequential order of the operations explains the
- * responses, with each operation between its call and its response. A response may be repeated. A second response that
- * differs is a violation, and a response to a client that has never called is an error (`FL107`).
- * If a history has too many orders to try, the verdict is `unknown`.
+ * responses, with each operation between its call and its response. A response may be repeated. A
+ * second response that differs is a violation, and a response to a client that has never called is
+ * an error (`FL107`). If a history has too many orders to try, the verdict is `unknown`.
  *
  * @param says - The monitored requirement, as a sentence.
- * @param object - The sequential specification of the object that the processes implement. Its states are plain data, and
- * its results depend on the state and the call only.
+ * @param object - The sequential specification of the object that the processes implement. Its
+ *   states are plain data, and its results depend on the state and the call only.
  * @param heard - The meaning of each observation. Other observations are ignored.
  *
  * Source: Herlihy & Wing 1990, §2.
@@ -77,7 +80,10 @@ export function linearizable<State, Call, Answer>(
   return monitor(says, historyChart(rules as HistoryRules), notes);
 }
 
-/** The chart of a monitor made by {@link linearizable}. At the limit, its guard throws `FL309`. @internal */
+/**
+ * The chart of a monitor made by {@link linearizable}. At the limit, its guard throws `FL309`.
+ * @internal
+ */
 export function historyChart(rules: HistoryRules): AnyStateMachine {
   const { says, rules: heard, table, whyUnknown } = rules;
   const isRefuted = (history: History) => {
@@ -144,14 +150,18 @@ export interface HistoryRules {
   readonly rules: Heard<unknown, unknown>;
   readonly object: SequentialObject<unknown, unknown, unknown>;
   readonly table: ResultTable<unknown, unknown, unknown>;
-  /** Present once a search has given up. The monitor then lets hard histories pass, so it can only show violations. */
+  /**
+   * Present once a search has given up. The monitor then lets hard histories pass, so it can only
+   * show violations.
+   */
   readonly whyUnknown?: string;
 }
 
 /**
  * Returns the report of an observation.
  *
- * @throws FaultlineError `FL107` for a report that would record nothing, or record it for no client.
+ * @throws FaultlineError `FL107` for a report that would record nothing, or record it for no
+ *   client.
  * @internal
  */
 export function checkedReport<Report>(says: string, { type }: EventObject, report: Report): Report {
@@ -167,8 +177,8 @@ export function checkedReport<Report>(says: string, { type }: EventObject, repor
 }
 
 /**
- * Finds a sequential order of all operations that explains their responses, with each operation between its
- * call and its response. The history is linearizable if there is one.
+ * Finds a sequential order of all operations that explains their responses, with each operation
+ * between its call and its response. The history is linearizable if there is one.
  *
  * @param history - A pending operation can take effect at any time after its call, or never.
  * @returns One such order, or `undefined` if there is none.
@@ -211,7 +221,10 @@ export function limitText(history: History, isOutOfTime: boolean): string {
   return `${limitCause(history, isOutOfTime)}; ${limitFix}`;
 }
 
-/** The {@link limitText} of an error, if the monitor with this sentence has thrown it at its limit. @internal */
+/**
+ * The {@link limitText} of an error, if the monitor with this sentence has thrown it at its limit.
+ * @internal
+ */
 export function whyGivenUp({ code, problem }: FaultlineError, says: string): string | undefined {
   const start = undecidedStart(monitorClaim(says));
   const isOwn = code === 'FL309' && problem.startsWith(start);

@@ -14,31 +14,44 @@ import type {
 } from './role.ts';
 
 /**
- * What an implementation may do beyond the charts. A chart makes one choice where its source allows many, such as when
- * to repeat a request. These rules apply only when a log is followed, never in a check.
+ * What an implementation may do beyond the charts. A chart makes one choice where its source allows
+ * many, such as when to repeat a request. These rules apply only when a log is followed, never in a
+ * check.
  */
 export interface LogRules<Roles extends RoleRecord | RolesFunction = RoleRecord> {
   /** The rules by role. The processes of other roles must send exactly what their charts send. */
   readonly roles: {
     readonly [Name in keyof RolesIn<Roles>]?: RoleLogRules<RolesIn<Roles>[Name]['chart']>;
   };
-  /** The fields that hold the application's data, such as `command`. Charts see an object or list there as a text. */
+  /**
+   * The fields that hold the application's data, such as `command`. Charts see an object or list
+   * there as a text.
+   */
   readonly opaque?: readonly string[];
   /** Replacements, by name, for properties that know only the values of a check. */
   readonly properties?: Readonly<Record<string, { readonly kind: 'invariant' | 'stepInvariant' }>>;
 }
 
-/** The rules of a role. Its processes may also omit messages of their chart, and their stimuli may have any fields. */
+/**
+ * The rules of a role. Its processes may also omit messages of their chart, and their stimuli may
+ * have any fields.
+ */
 export interface RoleLogRules<Chart extends AnyStateMachine = AnyStateMachine> {
   /** Whether a process may send a message in its current state, any number of times. */
   sends?(message: LoggedMessage, process: LoggedProcess<Chart>): SendVerdict;
-  /** Whether a message is a right reply to an earlier receipt, which allows one reply for each type and receiver. */
+  /**
+   * Whether a message is a right reply to an earlier receipt, which allows one reply for each type
+   * and receiver.
+   */
   replies?(
     message: LoggedMessage,
     receipt: LoggedReceipt<Chart>,
     process: LoggedProcess<Chart>,
   ): SendVerdict;
-  /** The choices that a message reveals, as events and names of timers. The chart takes them, and the message is tried again. */
+  /**
+   * The choices that a message reveals, as events and names of timers. The chart takes them, and
+   * the message is tried again.
+   */
   implies?(
     message: LoggedMessage,
     process: LoggedProcess<Chart>,
@@ -52,7 +65,11 @@ export interface RoleLogRules<Chart extends AnyStateMachine = AnyStateMachine> {
   readonly durable?: readonly string[];
 }
 
-/** The result of a log rule. `true` allows the message. `false` refuses it, and so does a sentence that says why. Returning another message allows the original, and that message arrives in its place. */
+/**
+ * The result of a log rule. `true` allows the message. `false` refuses it, and so does a sentence
+ * that says why. Returning another message allows the original, and that message arrives in its
+ * place.
+ */
 export type SendVerdict = boolean | string | LoggedMessage;
 
 /** A message as a log has it. Any field can be missing or wrong. */
@@ -87,7 +104,8 @@ const roleKeys: Keys<RoleLogRules> = {
 };
 
 /**
- * The model with the log rules of its protocol. A mutation gets none, because they describe the correct charts.
+ * The model with the log rules of its protocol. A mutation gets none, because they describe the
+ * correct charts.
  *
  * @param logsSends - Whether a process logs what it sends. Otherwise, only its chart can tell.
  * @throws FaultlineError `FL108` for an unknown key, role or property.
@@ -110,7 +128,8 @@ export function withLogRules(model: Model, logsSends: (id: ProcessId) => boolean
   const properties = Object.entries(model.properties).map(
     ([name, property]) => [name, (logs.properties?.[name] ?? property) as typeof property] as const,
   );
-  // A check may exempt a role from crashes to save states, but its real processes can crash. With amnesia, the scope must stay as declared.
+  // A check may exempt a role from crashes to save states, but its real processes can crash. With
+  // amnesia, the scope must stay as declared.
   const { crash } = model.faults;
   const faults =
     crash?.roles !== undefined && (crash.amnesia ?? 0) === 0

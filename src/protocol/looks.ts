@@ -1,4 +1,7 @@
-/** The types with which a spec says how its processes are drawn and how its steps are worded. They change no verdict. */
+/**
+ * The types with which a spec says how its processes are drawn and how its steps are worded. They
+ * change no verdict.
+ */
 import type { AnyStateMachine, EventFromLogic } from 'xstate';
 import type { ParameterValues } from './parameters.ts';
 import type {
@@ -33,22 +36,38 @@ export type LooksOf<
   ) => ProcessLook;
 };
 
-/** How a process looks in pictures. Leave out what doesn't apply. Without any field, it is a neutral tile. */
+/**
+ * How a process looks in pictures. Leave out what doesn't apply. Without any field, it is a neutral
+ * tile.
+ */
 export interface ProcessLook {
   /** Its name in pictures and captions: `bank A`. By default, its id. */
   readonly name?: string | undefined;
   /**
-   * What the process is doing, in words that fit after "client1 is": `holding the lock`. By default, the description
-   * or the key of its chart's state. An empty text shows nothing. A crashed process is always `down`.
+   * What the process is doing, in words that fit after "client1 is": `holding the lock`. By
+   * default, the description or the key of its chart's state. An empty text shows nothing. A
+   * crashed process is always `down`.
    */
   readonly state?: string | undefined;
-  /** Its hue. If looks use numbers, a message has the hue of its `term`, `ballot`, `epoch` or `fence`. */
+  /**
+   * Its hue. If looks use numbers, a message has the hue of its `term`, `ballot`, `epoch` or
+   * `fence`.
+   */
   readonly color?: LookColor | undefined;
-  /** Its kind: a `disc` for a server, a `tile` for a client, a `drum` for a store, a `sheet` for a file. */
+  /**
+   * Its kind: a `disc` for a server, a `tile` for a client, a `drum` for a store, a `sheet` for a
+   * file.
+   */
   readonly shape?: LookShape | undefined;
-  /** What kind of thing it is, where the shape doesn't say enough. The icons of `fill` also fill the shape. */
+  /**
+   * What kind of thing it is, where the shape doesn't say enough. The icons of `fill` also fill the
+   * shape.
+   */
   readonly icon?: LookIcon | undefined;
-  /** Its one important state. The shape is solid and has this icon: a crown for a leader, a padlock for a lock holder. */
+  /**
+   * Its one important state. The shape is solid and has this icon: a crown for a leader, a padlock
+   * for a lock holder.
+   */
   readonly fill?: LookFill | undefined;
   /** What its hue stands for, in a pill beside the shape: `term 2`. */
   readonly badge?: string | { readonly text: string; readonly color: LookColor } | undefined;
@@ -59,11 +78,14 @@ export interface ProcessLook {
   /** Its data: one line or several. */
   readonly value?: string | LookValue | readonly (string | LookValue)[] | undefined;
   /**
-   * Draws the process as a group of replicas with its `log` inside. A crash is that of its leader. `leader` counts the
-   * leaders from 1, so that the crown moves on; it is 0 while there is none.
+   * Draws the process as a group of replicas with its `log` inside. A crash is that of its leader.
+   * `leader` counts the leaders from 1, so that the crown moves on; it is 0 while there is none.
    */
   readonly group?: { readonly leader: number } | undefined;
-  /** Its logical clock: a vector, or a single number in a list. The lab then draws the run with the clock of each event. */
+  /**
+   * Its logical clock: a vector, or a single number in a list. The lab then draws the run with the
+   * clock of each event.
+   */
   readonly clock?: readonly number[] | undefined;
   /** Lines to other processes. */
   readonly links?: readonly LookLink[] | undefined;
@@ -71,18 +93,22 @@ export interface ProcessLook {
   readonly loops?: readonly LookLoop[] | undefined;
   /** Why it refuses the message that it has just received: `1 < 2`. The message bounces off. */
   readonly refusal?: string | undefined;
-  /** Why it is in its state: `it got no reply in time`. The caption of the step in which this changes says it. */
+  /**
+   * Why it is in its state: `it got no reply in time`. The caption of the step in which this
+   * changes says it.
+   */
   readonly reason?: string | undefined;
   /** The damage that has been done here: `client2's change is lost`. */
   readonly harm?: string | undefined;
   /**
-   * A client that is no process: the types of the stimuli that it sends, and the last reply to it. The lab draws the
-   * client, and a reply travels to it whenever its text changes.
+   * A client that is no process: the types of the stimuli that it sends, and the last reply to it.
+   * The lab draws the client, and a reply travels to it whenever its text changes.
    */
   readonly client?: { readonly requests: readonly string[]; readonly reply?: string | undefined };
   /**
-   * Replacements in the lab's sentences and values, for names that only the run knows: `{ 'entry 1 in term 2': 'entry b' }`.
-   * The JSON of a list or a record is replaced in printed and drawn traces, too: `{ [JSON.stringify(clock)]: '[2,0]' }`.
+   * Replacements in the lab's sentences and values, for names that only the run knows:
+   * `{ 'entry 1 in term 2': 'entry b' }`. The JSON of a list or a record is replaced in printed and
+   * drawn traces, too: `{ [JSON.stringify(clock)]: '[2,0]' }`.
    */
   readonly words?: Readonly<Record<string, string>> | undefined;
   /** Short for `cells` of the kind `votes`. */
@@ -96,8 +122,9 @@ export interface ProcessLook {
 }
 
 /**
- * A hue. A number from 1 on stands for a term or a ballot, and 0 is neutral. The id of a process stands for its hue:
- * the number that it declares, or else its place in its role, so that `client1` has the same hue in every protocol.
+ * A hue. A number from 1 on stands for a term or a ballot, and 0 is neutral. The id of a process
+ * stands for its hue: the number that it declares, or else its place in its role, so that `client1`
+ * has the same hue in every protocol.
  */
 export type LookColor = number | ProcessId;
 
@@ -137,9 +164,14 @@ export type LookBar = {
 
 /** A row of cells. */
 export interface LookCells {
-  /** The `log`s of peers are aligned. The cells of a `queue` have owners. `votes` are small, and are counted. */
+  /**
+   * The `log`s of peers are aligned. The cells of a `queue` have owners. `votes` are small, and are
+   * counted.
+   */
   readonly kind: 'log' | 'queue' | 'votes';
-  /** What the cells are, in the plural for votes: `keys` reads "2 of 3 keys". By default, the kind. */
+  /**
+   * What the cells are, in the plural for votes: `keys` reads "2 of 3 keys". By default, the kind.
+   */
   readonly label?: string | undefined;
   /** What the notes of a log's entries are, for the legend of a picture: `term`. */
   readonly noteLabel?: string | undefined;
@@ -153,9 +185,14 @@ export interface LookCell {
   readonly note?: string | undefined;
   /** The color of the cell. By default, the hue of its owner, or else of the process. */
   readonly color?: LookColor | undefined;
-  /** Solid if true, else dashed. In a log, it means that this process knows the entry to be committed. */
+  /**
+   * Solid if true, else dashed. In a log, it means that this process knows the entry to be
+   * committed.
+   */
   readonly isSettled?: boolean | undefined;
-  /** The text of the entry that this one has overwritten. It is struck out before the cell's own. */
+  /**
+   * The text of the entry that this one has overwritten. It is struck out before the cell's own.
+   */
   readonly replaces?: string | undefined;
   /** A line joins the cell to this process. It is dotted until the cell is settled. */
   readonly owner?: ProcessId | undefined;
@@ -198,7 +235,10 @@ export interface LookLoop {
   readonly isDotted?: boolean | undefined;
 }
 
-/** The run that has led to a state. A look reads from it what the state has forgotten, such as an overwritten value. */
+/**
+ * The run that has led to a state. A look reads from it what the state has forgotten, such as an
+ * overwritten value.
+ */
 export interface RunSoFar<SeenView = View> {
   /** The last step; undefined in an initial state. */
   readonly last: PastStep<SeenView> | undefined;
@@ -220,7 +260,10 @@ export interface PastStep<SeenView = View> {
   readonly after: SeenView;
 }
 
-/** Something outside the processes that they share, such as the file that a lock protects. By default, it is a sheet. */
+/**
+ * Something outside the processes that they share, such as the file that a lock protects. By
+ * default, it is a sheet.
+ */
 export interface SharedResource extends Pick<ProcessLook, 'shape' | 'icon' | 'value' | 'harm'> {
   /** Its name, or the id of the process that stores it. */
   readonly name: string;
@@ -236,8 +279,8 @@ export interface SceneCell {
 }
 
 /**
- * A table that sums up a state of the protocol, such as the logs of its servers or the ballots of its
- * acceptors.
+ * A table that sums up a state of the protocol, such as the logs of its servers or the ballots of
+ * its acceptors.
  */
 export interface Scene {
   readonly title: string;
@@ -255,8 +298,8 @@ type TimerOf<Chart extends AnyStateMachine> = keyof NonNullable<
   string;
 
 /**
- * How the steps of these roles read, by role and by the name of a message, an event or a timer. `session *` names all
- * timers and messages whose names start like this, such as `session 1`.
+ * How the steps of these roles read, by role and by the name of a message, an event or a timer.
+ * `session *` names all timers and messages whose names start like this, such as `session 1`.
  *
  * @example
  * const sentences: SentencesOf<typeof roles> = {

@@ -10,10 +10,10 @@ export type BinaryOperator =
 /**
  * A formula of linear temporal logic. It is true or false of a behavior from a given state on.
  *
- * `next p`: p is true one step later. `always p`: p is true from now on. `eventually p`: p is true now or
- * later. `p until q`: q is true now or later, and p is true in every state before that. `p weakUntil q`: the
- * same, or p is true forever. `p release q`: q is true up to and including the first state in which p is
- * true, or forever.
+ * `next p`: p is true one step later. `always p`: p is true from now on. `eventually p`: p is true
+ * now or later. `p until q`: q is true now or later, and p is true in every state before that.
+ * `p weakUntil q`: the same, or p is true forever. `p release q`: q is true up to and including the
+ * first state in which p is true, or forever.
  *
  * Source: Pnueli, "The Temporal Logic of Programs", FOCS 1977.
  *
@@ -52,7 +52,8 @@ export function mapAtoms<From, To>(
 }
 
 /**
- * Whether a formula is true of a behavior that repeats its states from the index `cycleStart` on forever.
+ * Whether a formula is true of a behavior that repeats its states from the index `cycleStart` on
+ * forever.
  *
  * @param states - The true atoms in each state. There must be at least one state.
  *
@@ -82,7 +83,10 @@ export function isTrueOfLasso(
   return evaluate(formula)[0]!;
 }
 
-/** The truth of each operator in a state, from its operands there and its own truth in the next state, if there is one. */
+/**
+ * The truth of each operator in a state, from its operands there and its own truth in the next
+ * state, if there is one.
+ */
 const expansions: Readonly<
   Record<
     Exclude<UnaryOperator, 'next'> | BinaryOperator,
@@ -121,11 +125,12 @@ interface BinarySyntax {
 }
 
 /**
- * From the tightest to the loosest: `!` `X` `[]` `<>`, then `U` `V` `W`, then `&&`, `||`, then `->` `<->`.
+ * From the tightest to the loosest: `!` `X` `[]` `<>`, then `U` `V` `W`, then `&&`, `||`, then `->`
+ * `<->`.
  *
- * They group as in an inline `ltl` formula of SPIN 6.5.2: `p <-> q -> r` means `(p <-> q) -> r`. The
- * exceptions are `p U q U r` and `p -> q -> r`, which SPIN groups to the left and logicians to the right:
- * they need parentheses.
+ * They group as in an inline `ltl` formula of SPIN 6.5.2: `p <-> q -> r` means `(p <-> q) -> r`.
+ * The exceptions are `p U q U r` and `p -> q -> r`, which SPIN groups to the left and logicians to
+ * the right: they need parentheses.
  */
 const binaryOperators: Readonly<Record<BinaryOperator, BinarySyntax>> = {
   until: { spellings: ['U', 'until', 'stronguntil'], precedence: 4, chains: false },
@@ -202,8 +207,8 @@ export function formulaOver(text: string, predicates: object): LtlFormula {
  *
  * Besides, there are `true`, `false` and parentheses. A predicate is a name as in JavaScript.
  *
- * It groups as an inline `ltl` formula of SPIN 6.5.2 does. `spin -f` differs from both: it gives `&&`,
- * `||`, `->` and `<->` the same precedence.
+ * It groups as an inline `ltl` formula of SPIN 6.5.2 does. `spin -f` differs from both: it gives
+ * `&&`, `||`, `->` and `<->` the same precedence.
  * Source: Holzmann, *The SPIN Model Checker*, 2004, ch. 6; the manual page `ltl` of SPIN 6.5.2.
  *
  * @throws FaultlineError `FL304` when the text is no formula: says where, and what was expected.

@@ -7,8 +7,8 @@ export interface MachineNotes {
   /** The name of the machine, such as that of its export. By default, the machine's own id. */
   readonly name?: string | undefined;
   /**
-   * Events with their payloads, such as `{ type: 'rename', name: 'Ada' }`. Event types that are left out are
-   * sent without a payload.
+   * Events with their payloads, such as `{ type: 'rename', name: 'Ada' }`. Event types that are
+   * left out are sent without a payload.
    */
   readonly events?: readonly MachineEvent[] | undefined;
   /** The input of the machine. */
@@ -43,7 +43,10 @@ export interface MachineNotes {
  * @internal
  */
 export interface MachineTypes {
-  /** By event type. The key `key.*` stands for a type that allows any text after `key.`, and `*` for `string`. */
+  /**
+   * By event type. The key `key.*` stands for a type that allows any text after `key.`, and `*` for
+   * `string`.
+   */
   readonly events?: Readonly<Record<string, ValueType>> | undefined;
   readonly input?: ValueType | undefined;
   /** For each named actor: its output, and its events if it is a machine. */
@@ -95,15 +98,25 @@ export interface SingleMachine {
   readonly chart: AnyStateMachine;
   /** The name of its only process, which is also that of its role. */
   readonly process: string;
-  /** The payloads, input and answers that the machine reads but the notes don't declare, with the examples that the check has assumed. */
+  /**
+   * The payloads, input and answers that the machine reads but the notes don't declare, with the
+   * examples that the check has assumed.
+   */
   readonly assumed: MachineNotes;
-  /** How many items each part of the context may have. States with more are not explored further. */
+  /**
+   * How many items each part of the context may have. States with more are not explored further.
+   */
   readonly itemsMax: (part: string) => number;
-  /** For each part of the context, how many items it has first, and how many more one step can add. */
+  /**
+   * For each part of the context, how many items it has first, and how many more one step can add.
+   */
   readonly sizes: ReadonlyMap<string, number>;
   /** The event types that only a wildcard such as `*` or `order.*` matches. */
   readonly unnamedTypes: readonly string[];
-  /** The unnamed types that Faultline has guessed, because it knows no declaration of them. @internal */
+  /**
+   * The unnamed types that Faultline has guessed, because it knows no declaration of them.
+   * @internal
+   */
   readonly guessedTypes: readonly string[];
   /** The arguments that were generated for the function that makes the machine. */
   readonly madeWith?: readonly unknown[] | undefined;
@@ -122,21 +135,29 @@ export interface SingleMachine {
 }
 
 /**
- * What a machine has done before any check: while it was made, and in the runs that generate its payloads.
+ * What a machine has done before any check: while it was made, and in the runs that generate its
+ * payloads.
  *
  * @internal
  */
 export interface TrialNotes extends Pick<ProcessPolicy, 'snapshotReaders'> {
-  /** The names of the sources that the machine has read and that always returned the same value, such as `Date.now()`. */
+  /**
+   * The names of the sources that the machine has read and that always returned the same value,
+   * such as `Date.now()`.
+   */
   readonly fixedSources: Set<string>;
-  /** The stub browser globals, with what the machine has written to them. Its checks get the same objects, so their traces can be replayed. */
+  /**
+   * The stub browser globals, with what the machine has written to them. Its checks get the same
+   * objects, so their traces can be replayed.
+   */
   readonly globals: Readonly<Record<string, unknown>>;
 }
 
 /**
  * The number of items in a list or record, including nested items.
  *
- * @param instances - How many objects of classes to look into, one inside the other. Such objects may contain themselves.
+ * @param instances - How many objects of classes to look into, one inside the other. Such objects
+ *   may contain themselves.
  */
 export function itemsIn(value: unknown, instances = 2): number {
   if (typeof value !== 'object' || value === null) return 0;

@@ -4,8 +4,8 @@ import { isInScope, type Faults, type Network, type PartitionFault, type Time } 
 import type { RoleRecord } from './role.ts';
 
 /**
- * The maximum number of slots in a state: one for each process and, if every queue needs one, one for each
- * pair.
+ * The maximum number of slots in a state: one for each process and, if every queue needs one, one
+ * for each pair.
  */
 const partsMax = 1000;
 

@@ -22,7 +22,10 @@ export function* chartsEver(protocol: Protocol, role?: string): Generator<AnySta
   }
 }
 
-/** The models of a protocol with any size or parameter value. Leaves out the combinations that the protocol rejects. */
+/**
+ * The models of a protocol with any size or parameter value. Leaves out the combinations that the
+ * protocol rejects.
+ */
 export function* modelsEver(protocol: Protocol): Generator<Model> {
   for (const parameters of parametersEver(protocol)) {
     const model = modelIfAny(protocol, { parameters });
@@ -47,7 +50,10 @@ function modelIfAny(protocol: Protocol, choices: ModelChoices): Model | undefine
   }
 }
 
-/** Caches the mutated copies of charts. Most sizes share a chart, and each replay of a trace asks for its copies again. */
+/**
+ * Caches the mutated copies of charts. Most sizes share a chart, and each replay of a trace asks
+ * for its copies again.
+ */
 const memoized = memoize((change: (chart: AnyStateMachine) => AnyStateMachine) => memoize(change));
 
 /** The roles for some parameter values. None if the protocol rejects their combination. */
@@ -59,11 +65,17 @@ function rolesIfAny(protocol: Protocol, given: object): RoleRecord {
   }
 }
 
-/** The maximum number of values to try for an integer parameter besides its maximum, and the maximum number of combinations of all parameters. */
+/**
+ * The maximum number of values to try for an integer parameter besides its maximum, and the maximum
+ * number of combinations of all parameters.
+ */
 const valuesMax = 16;
 const combinationsMax = 128;
 
-/** Parameter values to try: all combinations if there are few, and otherwise each value of one parameter at a time. */
+/**
+ * Parameter values to try: all combinations if there are few, and otherwise each value of one
+ * parameter at a time.
+ */
 function variationsOf({ parameters }: Protocol): readonly ParameterValues[] {
   const each = Object.entries(parameters).map(([name, parameter]) =>
     valuesOf(parameter).map((value): ParameterValues => ({ [name]: value })),
@@ -82,7 +94,10 @@ function valuesOf(parameter: Protocol['parameters'][string]): readonly Parameter
   return [...Array.from({ length: Math.min(max - min, valuesMax) }, (_, at) => min + at), max];
 }
 
-/** The models that differ from this one in one parameter: first another value of a switch or choice, then a count of 0 or 1 raised by one. Leaves out the combinations that the protocol rejects. */
+/**
+ * The models that differ from this one in one parameter: first another value of a switch or choice,
+ * then a count of 0 or 1 raised by one. Leaves out the combinations that the protocol rejects.
+ */
 export function* neighborsOf(model: Model): Generator<Model, void> {
   const { protocol, mutation } = model;
   for (const parameters of nearbyParameters(model)) {

@@ -1,6 +1,6 @@
 /**
- * Turns a protocol into a model: one choice of parameters, mutation, network, faults and time. Every search runs on a
- * model.
+ * Turns a protocol into a model: one choice of parameters, mutation, network, faults and time.
+ * Every search runs on a model.
  */
 import type { AnyStateMachine } from 'xstate';
 import { FaultlineError, type Keys } from '../base/errors.ts';
@@ -46,7 +46,8 @@ export interface MonitorDeclaration {
 }
 
 /**
- * A protocol with all parameters, faults and properties chosen, ready to check. Made by {@link modelOf}.
+ * A protocol with all parameters, faults and properties chosen, ready to check. Made by
+ * {@link modelOf}.
  */
 export interface Model {
   readonly protocol: Protocol;
@@ -59,9 +60,14 @@ export interface Model {
   readonly monitors: readonly MonitorDeclaration[];
   /** The protocol's properties that apply to these parameters and faults. */
   readonly properties: Protocol['properties'];
-  /** The properties that the faults rule out, each with the reason. Present only if there are some. */
+  /**
+   * The properties that the faults rule out, each with the reason. Present only if there are some.
+   */
   readonly ruledOut?: readonly { readonly name: string; readonly why: string }[];
-  /** A sentence about each chosen fault that the model includes anyway. Present only if there are some. */
+  /**
+   * A sentence about each chosen fault that the model includes anyway. Present only if there are
+   * some.
+   */
   readonly included?: readonly string[];
   /** The faults without a limit for which states record whether one has occurred. @internal */
   readonly flagged?: readonly FaultKind[];
@@ -73,15 +79,21 @@ export interface Model {
   /** Gives the processes clocks even if `time` has no horizon. @hidden */
   readonly clocks?: Clocks | undefined;
   /**
-   * With shortened ticks and a budget for drift: how many ticks one clock can gain or lose in one error. Two clocks can't share an
-   * error. `faults.drift.max` is multiplied by this number, and `faults.total` is not. Default: 1. @internal
+   * With shortened ticks and a budget for drift: how many ticks one clock can gain or lose in one
+   * error. Two clocks can't share an error. `faults.drift.max` is multiplied by this number, and
+   * `faults.total` is not. Default: 1. @internal
    */
   readonly ticksPerError?: number | undefined;
-  /** Lets clocks start wrong without using a fault budget. Only for the traces and links of earlier versions. @internal */
+  /**
+   * Lets clocks start wrong without using a fault budget. Only for the traces and links of earlier
+   * versions. @internal
+   */
   readonly hasFreeOffsets?: true;
 }
 
-/** The clocks of a model. Without `ages` and a horizon, they advance forever, as in a trace. @hidden */
+/**
+ * The clocks of a model. Without `ages` and a horizon, they advance forever, as in a trace. @hidden
+ */
 export interface Clocks {
   /** If present, the clocks stand still, and stored times age instead. */
   readonly ages?: Ages | undefined;
@@ -95,13 +107,22 @@ export interface Clocks {
 export interface Ages {
   /** Ages up to this many milliseconds are exact. */
   readonly exactAgeMs: number;
-  /** Times older than `exactAgeMs` keep only their order, and the gaps between neighbors up to this size. Never more than `exactAgeMs`. */
+  /**
+   * Times older than `exactAgeMs` keep only their order, and the gaps between neighbors up to this
+   * size. Never more than `exactAgeMs`.
+   */
   readonly exactGapMs: number;
   /** Times only move by multiples of this: the tick, or whole seconds if a chart rounds to them. */
   readonly unitMs: number;
-  /** For each field, the durations that steps add to its old times. The sums are treated like stored times, so that their order is exact too. */
+  /**
+   * For each field, the durations that steps add to its old times. The sums are treated like stored
+   * times, so that their order is exact too.
+   */
   readonly addedMs: ReadonlyMap<string, readonly number[]>;
-  /** The durations with which the code is known to compare times. The tests of aging try each of them. */
+  /**
+   * The durations with which the code is known to compare times. The tests of aging try each of
+   * them.
+   */
   readonly thresholdsMs?: readonly number[];
 }
 
@@ -117,8 +138,8 @@ export interface ModelChoices {
   /** Parameter values. They override those of the size. */
   readonly parameters?: Readonly<Record<string, unknown>> | undefined;
   /**
-   * The name of one of the protocol's mutations. By default, the model uses the smallest parameters that show
-   * it.
+   * The name of one of the protocol's mutations. By default, the model uses the smallest parameters
+   * that show it.
    */
   readonly mutation?: string | undefined;
   /** Changes to the protocol's network. */
@@ -144,10 +165,11 @@ export const choiceKeys: Keys<ModelChoices> = {
  *
  * Later values override earlier ones: defaults, the mutation's parameters, the size, `parameters`.
  *
- * @throws FaultlineError `FL101` for an invalid role name or a duplicate process name, `FL102` for a
- * parameter out of range, `FL103` for an unknown size, `FL104` for an inconsistent network, faults or time,
- * `FL105` for an unknown mutation or an expectation about an unknown property, `FL106` for an invalid role,
- * `FL108` for an unknown key, `FL109` for too many processes, `FL110` for programs or connections.
+ * @throws FaultlineError `FL101` for an invalid role name or a duplicate process name, `FL102` for
+ *   a parameter out of range, `FL103` for an unknown size, `FL104` for an inconsistent network,
+ *   faults or time, `FL105` for an unknown mutation or an expectation about an unknown property,
+ *   `FL106` for an invalid role, `FL108` for an unknown key, `FL109` for too many processes,
+ *   `FL110` for programs or connections.
  */
 export function modelOf(protocol: Protocol, choices: ModelChoices = {}): Model {
   const model = modelForRuns(protocol, choices);
@@ -226,8 +248,8 @@ export function modelForRuns(protocol: Protocol, choices: ModelChoices = {}): Mo
 }
 
 /**
- * The model with the protocol's own charts and durable keys, or with its own network, faults and time. What the user has
- * chosen on top of the mutation stays. @internal
+ * The model with the protocol's own charts and durable keys, or with its own network, faults and
+ * time. What the user has chosen on top of the mutation stays. @internal
  */
 export function withoutMutation(model: Model, part: 'charts' | 'environment'): Model {
   const { protocol, parameters } = model;
@@ -254,7 +276,10 @@ export function withoutMutation(model: Model, part: 'charts' | 'environment'): M
   });
 }
 
-/** A copy of a model whose states record whether certain unlimited faults have occurred: those that excuse these properties, or that its timers depend on. @internal */
+/**
+ * A copy of a model whose states record whether certain unlimited faults have occurred: those that
+ * excuse these properties, or that its timers depend on. @internal
+ */
 export function withFlags(
   { flagged: _, ...model }: Model,
   properties: readonly object[] = Object.values(model.properties),
@@ -327,7 +352,10 @@ function startsOf(
   );
 }
 
-/** A copy of a model whose ready-made servers are built for the given faults instead of the model's own. @internal */
+/**
+ * A copy of a model whose ready-made servers are built for the given faults instead of the model's
+ * own. @internal
+ */
 export function withServersUnder(model: Model, faults: Faults): Model {
   const { protocol, parameters } = model;
   const mutation = model.mutation === undefined ? undefined : protocol.mutations[model.mutation];

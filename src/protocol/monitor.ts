@@ -13,7 +13,8 @@ import { excused, type Premises, type UnlessFault } from './premises.ts';
 import type { View } from './view.ts';
 
 /**
- * A chart that observes the events of processes and defines what must not happen. Made by {@link monitor}.
+ * A chart that observes the events of processes and defines what must not happen. Made by
+ * {@link monitor}.
  *
  * Source: Desai, Gupta, Jackson, Qadeer, Rajamani & Zufferey, "P: safe asynchronous event-driven
  * programming", PLDI 2013 (monitors).
@@ -38,13 +39,15 @@ export interface MonitorNotes extends LivenessNotes, UnlessFault {
 const noteKeys: Keys<MonitorNotes> = { input: true, ...livenessNoteKeys };
 
 /**
- * Declares a monitor: a chart that receives every event that a process emits without `to`. The event has an
- * additional field `from`, the process that emitted it.
+ * Declares a monitor: a chart that receives every event that a process emits without `to`. The
+ * event has an additional field `from`, the process that emitted it.
  *
- * A state tagged `violation` must never be reached. The monitor must not stay in states tagged `hot` forever.
+ * A state tagged `violation` must never be reached. The monitor must not stay in states tagged
+ * `hot` forever.
  *
  * @param says - What the monitor requires, as a sentence.
- * @param chart - A machine made by XState's `setup(…).createMachine(…)`. It can't have timers or emit events.
+ * @param chart - A machine made by XState's `setup(…).createMachine(…)`. It can't have timers or
+ *   emit events.
  *
  * @example
  * const lock = createMachine({
@@ -70,9 +73,11 @@ export function monitor(says: string, chart: AnyStateMachine, notes: MonitorNote
 }
 
 /**
- * The properties that monitors define. A chart with the tag `violation` defines a property with the monitor's name, and a chart with the tag `hot` defines a property whose name ends in `-hot`.
+ * The properties that monitors define. A chart with the tag `violation` defines a property with the
+ * monitor's name, and a chart with the tag `hot` defines a property whose name ends in `-hot`.
  *
- * @throws FaultlineError `FL107` for a chart that has neither tag, `FL108` for a value that isn't a monitor.
+ * @throws FaultlineError `FL107` for a chart that has neither tag, `FL108` for a value that isn't a
+ *   monitor.
  * @internal
  */
 export function monitorProperties(
@@ -146,9 +151,11 @@ function requireWrapped(name: string, declared: unknown): void {
 }
 
 /**
- * Returns the monitors for some parameters, after checking that the protocol has a property for each of their tags.
+ * Returns the monitors for some parameters, after checking that the protocol has a property for
+ * each of their tags.
  *
- * @param properties - The properties that the monitors define with the default parameters. The protocol has no others.
+ * @param properties - The properties that the monitors define with the default parameters. The
+ *   protocol has no others.
  * @throws FaultlineError `FL107` for a monitor whose violations would go unreported.
  */
 export function watchedBy(

@@ -13,9 +13,10 @@ export function nearest(name: string, known: readonly string[]): string | undefi
 }
 
 /**
- * Whether a word could be a typing mistake for another: it has one wrong letter (two from eight letters on), or the right
- * letters in a wrong order. Another last letter or a prefix makes another word: `expired` and `expires`, `uncommitted` and
- * `committed`. This is stricter than {@link nearest}, which already knows that there is a mistake.
+ * Whether a word could be a typing mistake for another: it has one wrong letter (two from eight
+ * letters on), or the right letters in a wrong order. Another last letter or a prefix makes another
+ * word: `expired` and `expires`, `uncommitted` and `committed`. This is stricter than
+ * {@link nearest}, which already knows that there is a mistake.
  */
 export function isSlip(word: string, meant: string): boolean {
   const one = plain(word);

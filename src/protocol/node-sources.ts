@@ -1,11 +1,20 @@
-/** The functions of Node's modules whose results differ from call to call, so that a step must not use them. */
+/**
+ * The functions of Node's modules whose results differ from call to call, so that a step must not
+ * use them.
+ */
 
-/** The repeatable replacement that a single machine gets for a function of Node. Without one, a step that calls the function is left out. */
+/**
+ * The repeatable replacement that a single machine gets for a function of Node. Without one, a step
+ * that calls the function is left out.
+ */
 type FixedSource = ((...given: never[]) => unknown) | undefined;
 
 declare const Buffer: { alloc(size: number): Uint8Array };
 
-/** The unrepeatable functions of Node, by module and name, with their replacements. `model-tests/user-code/node-sources.long.test.ts` fails if Node adds such a function. */
+/**
+ * The unrepeatable functions of Node, by module and name, with their replacements.
+ * `model-tests/user-code/node-sources.long.test.ts` fails if Node adds such a function.
+ */
 export const nodeSources: Readonly<Record<string, Readonly<Record<string, FixedSource>>>> = {
   crypto: {
     randomBytes: (size: number) => Buffer.alloc(size),

@@ -4,17 +4,19 @@ import { FaultlineError } from '../base/errors.ts';
 import type { HistoryRules } from './linearizable.ts';
 
 /**
- * For each type of observation, a function that returns what changes in the memory, or `false` if this must never be
- * observed.
+ * For each type of observation, a function that returns what changes in the memory, or `false` if
+ * this must never be observed.
  *
- * Declare the type of each function's second parameter, as in `(memory, { from }: Received<Elected>) => …`.
+ * Declare the type of each function's second parameter, as in
+ * `(memory, { from }: Received<Elected>) => …`.
  */
 export type Rules<Memory> = Readonly<
   Record<string, (memory: Memory, observation: never) => Partial<Memory> | false>
 >;
 
 /**
- * A chart for a monitor that remembers something of what processes observe, and judges each observation by it.
+ * A chart for a monitor that remembers something of what processes observe, and judges each
+ * observation by it.
  *
  * @param memory - What it remembers at the start: its context.
  * @param rules - A handler for each type of observation. Other types are ignored.
@@ -100,7 +102,9 @@ export function checkedChange<Change>({ type }: EventObject, change: Change): Ch
   );
 }
 
-/** A chart for a monitor that lists the observations of these types, in `context.list`. @internal */
+/**
+ * A chart for a monitor that lists the observations of these types, in `context.list`. @internal
+ */
 export function recorderChart(types: readonly string[]): AnyStateMachine {
   const actions = xstate.assign(({ context, event }) => ({
     list: [...(context.list as EventObject[]), event],

@@ -1,14 +1,23 @@
 import { answerKey, type History, type Operation } from './history.ts';
 import type { CallResults, CallOutcome, ResultTable } from './result-table.ts';
 
-/** The work after which the search for a linearization gives up. Trying a call counts 1, and a new result of `invoke` counts its `weight`. */
+/**
+ * The work after which the search for a linearization gives up. Trying a call counts 1, and a new
+ * result of `invoke` counts its `weight`.
+ */
 export const workMax = 5_000_000;
-/** Once a search has given up, only a violation can change the verdict. Later searches get this much work to find one. */
+/**
+ * Once a search has given up, only a violation can change the verdict. Later searches get this much
+ * work to find one.
+ */
 export const quickWorkMax = 20_000;
 /** The work that is charged for each new position of the search, because of its memory. */
 const positionWork = 8;
 
-/** Passes of the search that keep at most this many moves take linear time, so they don't count toward the limit on work. */
+/**
+ * Passes of the search that keep at most this many moves take linear time, so they don't count
+ * toward the limit on work.
+ */
 const narrowWidth = 8;
 const widthFactor = 4;
 /** The maximum number of positions with the same state that a new position is compared with. */
@@ -27,17 +36,21 @@ export type OrderResult<Call, Answer> = readonly Placed<Call, Answer>[] | 'none'
 /**
  * Searches for a sequential order of a history's operations that explains their answers.
  *
- * An unanswered call can take effect at any time or never, so `n` of them have over `n!` orders. The search is exact, and
- * avoids most of these orders in three ways:
+ * An unanswered call can take effect at any time or never, so `n` of them have over `n!` orders.
+ * The search is exact, and avoids most of these orders in three ways:
  *
- * - Of two positions with the same state and the same answered calls, it drops the one that has used up more unanswered calls.
+ * - Of two positions with the same state and the same answered calls, it drops the one that has
+ *   used up more unanswered calls.
  * - Of equal unanswered calls, it tries only one.
- * - It tries likely orders first. A pass is a beam search that places one answered call per level, and tries only the
- *   `width` cheapest moves on each level. Passes get wider until one finds an order or leaves out no move.
+ * - It tries likely orders first. A pass is a beam search that places one answered call per level,
+ *   and tries only the `width` cheapest moves on each level. Passes get wider until one finds an
+ *   order or leaves out no move.
  *
- * @param mayGoOn - Gets the work so far, before each move of a wide pass. If it returns false, the search gives up.
+ * @param mayGoOn - Gets the work so far, before each move of a wide pass. If it returns false, the
+ *   search gives up.
  *
- * Cost: linear if a narrow pass finds an order. To refute a history, the search visits each state that the calls can produce.
+ * Cost: linear if a narrow pass finds an order. To refute a history, the search visits each state
+ * that the calls can produce.
  * Source: Wing & Gong 1993, with the cache of Lowe 2017.
  */
 export function searchOrder<Call, Answer>(
@@ -67,28 +80,42 @@ interface Entry<Call, Answer> {
   readonly lane: number;
   /** For an unanswered operation, its bit in {@link Position.used}. */
   readonly bit: bigint;
-  /** The first position at which the answers mention a value of this call. Infinite if they never do. */
+  /**
+   * The first position at which the answers mention a value of this call. Infinite if they never
+   * do.
+   */
   rank: number;
 }
 
-/** A set of answered operations that can form the beginning of a sequential order, and the operations that can follow it. */
+/**
+ * A set of answered operations that can form the beginning of a sequential order, and the
+ * operations that can follow it.
+ */
 interface Cut<Call, Answer> {
   /** The number of these operations for each client. */
   readonly counts: readonly number[];
   readonly total: number;
   /** The answered operations that can come next. */
   readonly answered: readonly Entry<Call, Answer>[];
-  /** The unanswered operations that can come next: those with a finite `rank`, and the others. Equal calls are adjacent. */
+  /**
+   * The unanswered operations that can come next: those with a finite `rank`, and the others. Equal
+   * calls are adjacent.
+   */
   readonly unanswered: readonly [Entry<Call, Answer>[], Entry<Call, Answer>[]];
   /** The lowest rank of all remaining answered operations. */
   readonly rankMin: number;
   /** The cut after each of {@link answered}, once it is needed. */
   readonly next: Cut<Call, Answer>[];
-  /** For each state of the object, the sets of unanswered operations with which the search has reached it. */
+  /**
+   * For each state of the object, the sets of unanswered operations with which the search has
+   * reached it.
+   */
   readonly reached: Map<number, Set<bigint>>;
 }
 
-/** A node of the search: the beginning of a sequential order, and the state of the object after it. */
+/**
+ * A node of the search: the beginning of a sequential order, and the state of the object after it.
+ */
 interface Position<Call, Answer> {
   readonly cut: Cut<Call, Answer>;
   readonly state: number;
@@ -124,11 +151,15 @@ class OrderSearch<Call, Answer> {
   #ranksMin: readonly number[][] = [];
   #work = 0;
   /**
-   * A guided pass prefers the order in which the answers mention the calls' values, which suits lists and queues. Other
-   * passes prefer few unanswered calls, which suits registers and drops the most positions.
+   * A guided pass prefers the order in which the answers mention the calls' values, which suits
+   * lists and queues. Other passes prefer few unanswered calls, which suits registers and drops the
+   * most positions.
    */
   #isGuided = false;
-  /** The cached cuts: those of the next level in a breadth-first pass, and all so far in a depth-first dive. */
+  /**
+   * The cached cuts: those of the next level in a breadth-first pass, and all so far in a
+   * depth-first dive.
+   */
   readonly #cuts = new Map<string, Cut<Call, Answer>>();
 
   constructor(
@@ -166,7 +197,8 @@ class OrderSearch<Call, Answer> {
     });
     this.#answeredCount = this.#lanes.reduce((sum, { length }) => sum + length, 0);
     const equals = Map.groupBy(this.#unanswered.sort(byTime), ({ results }) => results);
-    // Frequently repeated calls, such as `dequeue`, come first. They have no value of their own, so no answer can show that one took effect.
+    // Frequently repeated calls, such as `dequeue`, come first. They have no value of their own, so
+    // no answer can show that one took effect.
     this.#unanswered = [...equals.values()].sort((one, other) => other.length - one.length).flat();
   }
 
@@ -205,7 +237,10 @@ class OrderSearch<Call, Answer> {
       .join('\n');
   }
 
-  /** Ranks each call by the first word in the answers that no other call has. Ranks only decide what is tried first. */
+  /**
+   * Ranks each call by the first word in the answers that no other call has. Ranks only decide what
+   * is tried first.
+   */
   #rankCalls(): void {
     const wordsOf = (text: string) => text.match(/\w+/g) ?? [];
     const answered = this.#lanes.flat().sort(byTime);
@@ -227,7 +262,10 @@ class OrderSearch<Call, Answer> {
     });
   }
 
-  /** A depth-first search with at most as many moves as a pass. It suits a long history with a few hard places. */
+  /**
+   * A depth-first search with at most as many moves as a pass. It suits a long history with a few
+   * hard places.
+   */
   #dive(width: number): OrderResult<Call, Answer> | undefined {
     const stack: (Position<Call, Answer> | Move<Call, Answer>)[] = [this.#start()];
     const now: Agenda<Call, Answer> = new Map();
@@ -253,7 +291,10 @@ class OrderSearch<Call, Answer> {
     return { cut, state: this.#table.initial, used: 0n, cost: 0 };
   }
 
-  /** A search level by level that tries a limited number of moves in each level. Returns undefined if it has found no order, but has left out some moves. */
+  /**
+   * A search level by level that tries a limited number of moves in each level. Returns undefined
+   * if it has found no order, but has left out some moves.
+   */
   #pass(width: number): OrderResult<Call, Answer> | undefined {
     let agenda: Agenda<Call, Answer> = new Map([[0, [this.#start()]]]);
     let isExhaustive = true;
@@ -308,7 +349,8 @@ class OrderSearch<Call, Answer> {
     for (let at = first; at < entries.length; at += 1) {
       const entry = entries[at]!;
       if (entry.results === previous || (from.used & entry.bit) !== 0n) continue;
-      // The first choice costs nothing if the answers mention it next. Later choices cost more, by the logarithm of their number.
+      // The first choice costs nothing if the answers mention it next. Later choices cost more, by
+      // the logarithm of their number.
       const guided = Number(entry.rank >= from.cut.rankMin) + 2 * (32 - Math.clz32(tried));
       add(agenda, { from, entries, at, tried, cost: from.cost + (this.#isGuided ? guided : 1) });
       return entry;
@@ -370,7 +412,10 @@ function add<Item extends { cost: number }>(agenda: Map<number, Item[]>, item: N
   else items.push(item);
 }
 
-/** Empties an agenda, cheapest first. Items that are added meanwhile must not be cheaper than the current one. */
+/**
+ * Empties an agenda, cheapest first. Items that are added meanwhile must not be cheaper than the
+ * current one.
+ */
 function* byCost<Item>(agenda: Map<number, Item[]>): Generator<Item> {
   while (agenda.size > 0) {
     const cost = Math.min(...agenda.keys());
@@ -379,7 +424,10 @@ function* byCost<Item>(agenda: Map<number, Item[]>): Generator<Item> {
   }
 }
 
-/** Records a position and returns true, unless its state was already reached with a subset of its unanswered operations. */
+/**
+ * Records a position and returns true, unless its state was already reached with a subset of its
+ * unanswered operations.
+ */
 function isNew<Call, Answer>({ cut, state, used }: Position<Call, Answer>): boolean {
   const rivals = cut.reached.getOrInsertComputed(state, () => new Set());
   let count = 0;

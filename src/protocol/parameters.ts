@@ -13,7 +13,10 @@ export interface IntegerParameter {
   readonly default: number;
   /** A description for `--help`. */
   readonly says?: string;
-  /** The title of the option that the parameter belongs to, such as `Pre-votes`. Leave it out for the protocol's core. */
+  /**
+   * The title of the option that the parameter belongs to, such as `Pre-votes`. Leave it out for
+   * the protocol's core.
+   */
   readonly group?: string;
 }
 
@@ -25,7 +28,10 @@ export interface BooleanParameter {
   readonly default: boolean;
   /** A description for `--help`. */
   readonly says?: string;
-  /** The title of the option that the parameter belongs to, such as `Pre-votes`. Leave it out for the protocol's core. */
+  /**
+   * The title of the option that the parameter belongs to, such as `Pre-votes`. Leave it out for
+   * the protocol's core.
+   */
   readonly group?: string;
 }
 
@@ -38,15 +44,18 @@ export interface ChoiceParameter<Choice extends string = string> {
   /** The value if none is chosen. */
   readonly default: Choice;
   /**
-   * The value for traces and links that were stored before the protocol had this parameter. Set it when a new
-   * parameter changes the default behavior, so that old traces still open.
+   * The value for traces and links that were stored before the protocol had this parameter. Set it
+   * when a new parameter changes the default behavior, so that old traces still open.
    */
   readonly legacy?: Choice;
   /** Hides the parameter from the help, the pages and the lab. @internal */
   readonly onlyFor?: 'old traces';
   /** A description for `--help`. */
   readonly says?: string;
-  /** The title of the option that the parameter belongs to, such as `Pre-votes`. Leave it out for the protocol's core. */
+  /**
+   * The title of the option that the parameter belongs to, such as `Pre-votes`. Leave it out for
+   * the protocol's core.
+   */
   readonly group?: string;
 }
 
@@ -74,8 +83,8 @@ export type ParameterValues = Readonly<Record<string, number | boolean | string>
 /**
  * Declares a whole-number parameter.
  *
- * @param range - `min` and `max` (inclusive), `default`, which is `min` unless it is given, and optionally `says`, a line
- * for `--help`, and `group`.
+ * @param range - `min` and `max` (inclusive), `default`, which is `min` unless it is given, and
+ *   optionally `says`, a line for `--help`, and `group`.
  * @throws FaultlineError `FL102` if the default isn't a whole number in the range.
  */
 export function integer(
@@ -125,7 +134,9 @@ export function choice<const Choice extends string>(
     readonly onlyFor?: 'old traces';
     /** A description for `--help`. */
     readonly says?: string;
-    /** The title of the option that the parameter belongs to. Leave it out for the protocol's core. */
+    /**
+     * The title of the option that the parameter belongs to. Leave it out for the protocol's core.
+     */
     readonly group?: string;
   } = {},
 ): ChoiceParameter<Choice> {
@@ -152,7 +163,8 @@ export function rangeOf(parameter: Parameter): string {
 }
 
 /**
- * The values to assume for parameters that a stored trace or link lacks. See `ChoiceParameter.legacy`.
+ * The values to assume for parameters that a stored trace or link lacks. See
+ * `ChoiceParameter.legacy`.
  */
 export function legacyValues(declared: ParameterRecord): Readonly<Record<string, string>> {
   return Object.fromEntries(

@@ -15,11 +15,12 @@ import {
  * Writes plain data as canonical text, and freezes the data. Two values have the same text exactly
  * when they are equal: `-0` differs from `0`, and a key that is undefined from a missing one.
  *
- * Plain data is null, undefined, booleans, strings, numbers, bigints, dates, and arrays, records, Maps and Sets of plain
- * data. Anything else would be merged or lost when a state is stored.
+ * Plain data is null, undefined, booleans, strings, numbers, bigints, dates, and arrays, records,
+ * Maps and Sets of plain data. Anything else would be merged or lost when a state is stored.
  *
  * @param where - A description of the value for the error: `the context of chart "server"`.
- * @param accepts - `any` accepts functions and objects of classes, too: see {@link instanceText}. So do {@link Classes}.
+ * @param accepts - `any` accepts functions and objects of classes, too: see {@link instanceText}.
+ *   So do {@link Classes}.
  * @throws FaultlineError `FL202` with the path to the first value that is not plain data.
  */
 export function canonical(value: unknown, where: string, accepts?: 'any' | Classes): string {
@@ -41,7 +42,10 @@ export function isSameData(one: unknown, other: unknown): boolean {
   return canonical(one, 'a state', 'any') === canonical(other, 'a state', 'any');
 }
 
-/** Like {@link isSameData} for plain data. It freezes nothing, and is faster if the values differ early. */
+/**
+ * Like {@link isSameData} for plain data. It freezes nothing, and is faster if the values differ
+ * early.
+ */
 export function isAlike(one: unknown, other: unknown): boolean {
   if (one === other || !isObject(one) || !isObject(other)) return Object.is(one, other);
   if (Array.isArray(one) && Array.isArray(other)) {
@@ -59,8 +63,8 @@ export function isAlike(one: unknown, other: unknown): boolean {
 }
 
 /**
- * Makes a Set that holds equal records, arrays or Sets only once, as a set in TLA+ does. `new Set` compares them by
- * identity, so adding an equal record again makes a new state. Freezes the items.
+ * Makes a Set that holds equal records, arrays or Sets only once, as a set in TLA+ does. `new Set`
+ * compares them by identity, so adding an equal record again makes a new state. Freezes the items.
  *
  * @example
  * console.log(valueSet([{ round: 1 }, { round: 1 }]).size); // 1
@@ -71,12 +75,13 @@ export function valueSet<Item>(items: Iterable<Item>): Set<Item> {
 }
 
 /**
- * Checks that JSON returns a value unchanged, as messages and durable data require: networks and disks keep text. Freezes
- * the value.
+ * Checks that JSON returns a value unchanged, as messages and durable data require: networks and
+ * disks keep text. Freezes the value.
  *
  * @param where - A description of the value for the error: `the durable context of server1`.
  * @returns The canonical text of the value.
- * @throws FaultlineError `FL202` with the path to the first value that JSON drops, changes or can't write.
+ * @throws FaultlineError `FL202` with the path to the first value that JSON drops, changes or can't
+ *   write.
  */
 export function requireJson(value: unknown, where: string): string {
   return textOf(value, { where, path: [], inside: [], texts: jsonTexts });
@@ -89,13 +94,17 @@ const longTextMin = 64;
 
 /** The options and the cache for writing values as canonical text. */
 interface Texts {
-  /** The long texts so far, by array or record. These are deeply frozen, so their texts stay valid. */
+  /**
+   * The long texts so far, by array or record. These are deeply frozen, so their texts stay valid.
+   */
   readonly known?: WeakMap<object, string>;
   /** Whether the text shows the order of keys and entries. */
   readonly isOrdered?: boolean;
   /** Whether only values are allowed that JSON returns unchanged. */
   readonly isJson?: boolean;
-  /** Collects the classes of the objects in a value. Undefined if objects of classes are refused. */
+  /**
+   * Collects the classes of the objects in a value. Undefined if objects of classes are refused.
+   */
   readonly classes?: Classes | undefined;
 }
 
@@ -199,8 +208,9 @@ function simpleText(value: unknown, cursor: Cursor): string {
 }
 
 /**
- * The text of an object of a class, such as an error or a player in a game. Only its fields and its own `toString` count.
- * An object without any, such as an `AbortController`, counts as equal to all others of its class.
+ * The text of an object of a class, such as an error or a player in a game. Only its fields and its
+ * own `toString` count. An object without any, such as an `AbortController`, counts as equal to all
+ * others of its class.
  */
 function instanceText(value: object, cursor: Cursor): string {
   const { inside, texts } = cursor;
@@ -221,12 +231,16 @@ function instanceText(value: object, cursor: Cursor): string {
   return `${name}(${text}${parts.join()})`;
 }
 
-/** The maximum depth to which nested objects of classes are compared. Some objects refer to half of their program. */
+/**
+ * The maximum depth to which nested objects of classes are compared. Some objects refer to half of
+ * their program.
+ */
 const instancesMax = 6;
 
 function replacementFor(value: unknown): string | undefined {
   if (value instanceof Error) return replacements.Error;
-  // Temporal objects and iterators need their own advice, because they have no properties that a spread would copy.
+  // Temporal objects and iterators need their own advice, because they have no properties that a
+  // spread would copy.
   const tag = Object.prototype.toString.call(value).slice('[object '.length, -1);
   if (tag.startsWith('Temporal.'))
     return `store its text instead, String(value), and use ${tag}.from(text) where you need the object.`;
@@ -251,7 +265,9 @@ function sortedBy(keys: readonly string[], parts: readonly string[]): readonly s
   return sorted;
 }
 
-/** Up to this number of keys, ranking each key by counting the smaller ones is faster than `sort`. */
+/**
+ * Up to this number of keys, ranking each key by counting the smaller ones is faster than `sort`.
+ */
 const rankedKeysMax = 4;
 
 /** The length of a plain array. Refuses holes and other keys. */
@@ -273,7 +289,9 @@ function lengthOf(array: readonly unknown[], cursor: Cursor): number {
   );
 }
 
-/** The keys of a plain record, in insertion order. Refuses other objects, hidden keys and getters. */
+/**
+ * The keys of a plain record, in insertion order. Refuses other objects, hidden keys and getters.
+ */
 function keysOf(record: object, cursor: Cursor): readonly string[] {
   if (!isPlainObject(record)) throw notPlain(nameOf(record), cursor, replacementFor(record));
   const keys = Object.keys(record);
@@ -302,16 +320,20 @@ function keyText(key: string): string {
 }
 
 /**
- * The same data as JSON can keep it, for traces and reports. Returns the value itself if JSON keeps it.
+ * The same data as JSON can keep it, for traces and reports. Returns the value itself if JSON keeps
+ * it.
  *
- * A Map becomes `{ Map: [[key, value], …] }`, a Set `{ Set: […] }`, both sorted. A Date, a bigint, `NaN` or an infinity
- * becomes a text, and so does an object of a class inside two others.
+ * A Map becomes `{ Map: [[key, value], …] }`, a Set `{ Set: […] }`, both sorted. A Date, a bigint,
+ * `NaN` or an infinity becomes a text, and so does an object of a class inside two others.
  */
 export function jsonData(value: unknown): unknown {
   return jsonInside(value, 0);
 }
 
-/** @param instances - The number of objects of classes around the value. Such objects may contain themselves. */
+/**
+ * @param instances - The number of objects of classes around the value. Such objects may contain
+ *   themselves.
+ */
 function jsonInside(value: unknown, instances: number): unknown {
   if (typeof value === 'bigint') return `${value}n`;
   if (typeof value === 'number') return Number.isFinite(value) ? value : String(value);

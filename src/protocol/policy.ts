@@ -5,55 +5,91 @@ import { LentObjects } from './stimulus-objects.ts';
 import { withClocksReplaced, withoutClock, type Outcome } from './without-clock.ts';
 
 /**
- * What happens when the chart of a process does something that a model can't represent exactly, such as reading the
- * clock. The engine asks the policy and treats all processes alike.
+ * What happens when the chart of a process does something that a model can't represent exactly,
+ * such as reading the clock. The engine asks the policy and treats all processes alike.
  *
- * A policy also keeps what the steps have shown about the chart. Each model makes its own policies, so a check never
- * changes a later one.
+ * A policy also keeps what the steps have shown about the chart. Each model makes its own policies,
+ * so a check never changes a later one.
  *
  * @hidden
  */
 export interface ProcessPolicy {
-  /** Runs the chart's code for one step. Decides what the clock, random numbers and globals give it. */
+  /**
+   * Runs the chart's code for one step. Decides what the clock, random numbers and globals give it.
+   */
   run<Value>(step: () => Value): Outcome<Value>;
   /** Runs a function that takes many steps, and may prepare for them once. */
   runSteps(steps: () => void): void;
   /** Evaluates a guard. */
   guardResult(call: GuardCall): unknown;
-  /** Called when a step changes its data in place. Unless it throws, the step is computed again on writable copies. */
+  /**
+   * Called when a step changes its data in place. Unless it throws, the step is computed again on
+   * writable copies.
+   */
   onWrite(error: FaultlineError, event: EventObject): void;
-  /** Called when a step fails. Unless it throws, the search records the error and goes on without the step. */
+  /**
+   * Called when a step fails. Unless it throws, the search records the error and goes on without
+   * the step.
+   */
   onError(error: FaultlineError): void;
   /** The error to report when the chart fails to start. */
   startError(error: FaultlineError): FaultlineError;
-  /** The events that a running child machine gets from outside the process, given those that its role declares. */
+  /**
+   * The events that a running child machine gets from outside the process, given those that its
+   * role declares.
+   */
   childEvents(child: AnyMachineSnapshot, declared: readonly EventObject[]): readonly EventObject[];
-  /** Replaces data that differs between two computations of a step by a constant. Without it, a difference is an error. */
+  /**
+   * Replaces data that differs between two computations of a step by a constant. Without it, a
+   * difference is an error.
+   */
   readonly steadyValue?: (one: unknown, other: unknown) => unknown;
-  /** Stands in for an actor that the process doesn't run, such as its parent. Without it, using one is an error. */
+  /**
+   * Stands in for an actor that the process doesn't run, such as its parent. Without it, using one
+   * is an error.
+   */
   readonly outsideActor?: (id: string) => AnyActor;
   /** If present, the context may hold functions and objects of classes. */
   readonly classes?: Classes;
   /** Whether the events that the chart emits become messages and observations. */
   readonly emissions: 'delivered' | 'dropped';
-  /** Completes an event that the chart emits, given the event that the step handles and the context before the step. Undefined drops it. */
+  /**
+   * Completes an event that the chart emits, given the event that the step handles and the context
+   * before the step. Undefined drops it.
+   */
   readonly asSent?: (
     event: EventObject,
     cause: EventObject,
     context: unknown,
   ) => EventObject | undefined;
-  /** Tracks the constant objects that the chart has received in stimuli. Without it, the chart gets copies, which suits generated payloads. */
+  /**
+   * Tracks the constant objects that the chart has received in stimuli. Without it, the chart gets
+   * copies, which suits generated payloads.
+   */
   readonly lent?: LentObjects;
-  /** What happens to a plain function that could send events to an actor. A check never calls plain functions. */
+  /**
+   * What happens to a plain function that could send events to an actor. A check never calls plain
+   * functions.
+   */
   readonly unseenSends: 'refused' | 'assumed';
-  /** Whether the verdict lists the events that an actor of the environment may send, and that the check leaves out. */
+  /**
+   * Whether the verdict lists the events that an actor of the environment may send, and that the
+   * check leaves out.
+   */
   readonly listsOmittedEvents: boolean;
-  /** Whether misspelled names in the role's options, and keys of XState 4 in the chart, are errors. */
+  /**
+   * Whether misspelled names in the role's options, and keys of XState 4 in the chart, are errors.
+   */
   readonly checksNames: boolean;
   readonly comparison: ComparisonEffort;
-  /** The configurations of the charts that have read their own snapshot: see `ignoresEntryOrder`. */
+  /**
+   * The configurations of the charts that have read their own snapshot: see `ignoresEntryOrder`.
+   */
   readonly snapshotReaders: Set<object>;
-  /** The configurations of the charts for which a stored state has left out the order in which its states or actors were entered. */
+  /**
+   * The configurations of the charts for which a stored state has left out the order in which its
+   * states or actors were entered.
+   */
   readonly orderOmitters: Set<object>;
   /** The ids that were generated for actors without one, such as `x:1`. */
   readonly madeUpIds: Set<string>;
@@ -63,7 +99,10 @@ export interface ProcessPolicy {
 interface ComparisonEffort {
   /** The number of steps to compare, besides one for each step that the search has taken. */
   readonly extraStepsMax: number;
-  /** Whether all stimuli of a state are compared at once. That is faster, but may overshoot the number of steps. */
+  /**
+   * Whether all stimuli of a state are compared at once. That is faster, but may overshoot the
+   * number of steps.
+   */
   readonly joinsStimuli: boolean;
   /** Whether no steps are compared if the chart's code can't read the order of keys. */
   readonly usesProof: boolean;
@@ -79,7 +118,10 @@ export interface GuardCall {
   ];
 }
 
-/** Makes the policy of a role or a monitor: whatever the model can't represent ends the check with an error. @internal */
+/**
+ * Makes the policy of a role or a monitor: whatever the model can't represent ends the check with
+ * an error. @internal
+ */
 export function strictPolicy(): ProcessPolicy {
   return {
     run: withoutClock,

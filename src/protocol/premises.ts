@@ -1,4 +1,6 @@
-/** How a property depends on faults. It can need a fault, assume a repair, or be excused by a fault. */
+/**
+ * How a property depends on faults. It can need a fault, assume a repair, or be excused by a fault.
+ */
 import { FaultlineError } from '../base/errors.ts';
 import { isInherent, type TimedFaults } from './chosen-faults.ts';
 import {
@@ -23,16 +25,21 @@ const repairs = {
 
 type Repair = keyof typeof repairs;
 
-/** How a property depends on the faults of a model. If the faults rule it out, a check skips the property and says why. */
+/**
+ * How a property depends on the faults of a model. If the faults rule it out, a check skips the
+ * property and says why.
+ */
 export interface Premises {
   /**
-   * The faults and repairs without which a goal can't be reached, such as `['restart']` or `['crash', 'crash']`. A goal that
-   * the protocol's `expectations` call unreachable is checked all the same.
+   * The faults and repairs without which a goal can't be reached, such as `['restart']` or
+   * `['crash', 'crash']`. A goal that the protocol's `expectations` call unreachable is checked all
+   * the same.
    */
   readonly needs?: readonly (FaultKind | Repair)[];
   /**
-   * The repairs that the property relies on, as in "provided that crashed processes restart". A liveness property assumes
-   * that they eventually occur. The property is skipped if the fault can occur, but its repair can't.
+   * The repairs that the property relies on, as in "provided that crashed processes restart". A
+   * liveness property assumes that they eventually occur. The property is skipped if the fault can
+   * occur, but its repair can't.
    */
   readonly assumes?: readonly Repair[];
 }
@@ -40,8 +47,9 @@ export interface Premises {
 /** The premise "unless there is a failure". */
 export interface UnlessFault {
   /**
-   * The faults that excuse a violation: `true` for every kind, or a list such as `['crash']`. A fault
-   * that the model includes without a budget, such as reordering in an unordered network, excuses nothing.
+   * The faults that excuse a violation: `true` for every kind, or a list such as `['crash']`. A
+   * fault that the model includes without a budget, such as reordering in an unordered network,
+   * excuses nothing.
    */
   readonly unlessFault?: boolean | readonly FaultKind[];
 }
@@ -51,7 +59,10 @@ export interface FaultModel extends AllowedFaults {
   readonly processes: readonly { readonly id: ProcessId; readonly role: string }[];
 }
 
-/** Why the faults of a model rule out a property, in words that follow its name. Undefined if they don't. */
+/**
+ * Why the faults of a model rule out a property, in words that follow its name. Undefined if they
+ * don't.
+ */
 export function whyRuledOut(
   property: Premises,
   model: FaultModel & TimedFaults,
@@ -65,7 +76,10 @@ export function whyRuledOut(
   return lacking && `needs ${lacking}, which the chosen faults rule out`;
 }
 
-/** The first need that a model doesn't meet, in words. A repair needs its fault and amnesia a crash, whether or not that is listed, too. */
+/**
+ * The first need that a model doesn't meet, in words. A repair needs its fault and amnesia a crash,
+ * whether or not that is listed, too.
+ */
 function lackingOf(
   needs: NonNullable<Premises['needs']>,
   model: FaultModel & TimedFaults,
@@ -103,21 +117,30 @@ export function excusingFaults({ unlessFault = false }: UnlessFault): readonly F
   return unlessFault ? allFaultKinds : [];
 }
 
-/** The faults without a limit that excuse a property. States don't count them, but have to record whether one has occurred. */
+/**
+ * The faults without a limit that excuse a property. States don't count them, but have to record
+ * whether one has occurred.
+ */
 export function uncountedExcuses(model: AllowedFaults, property: object): readonly FaultKind[] {
   return excusingFaults(property).filter((kind) => !isCounted(model, kind));
 }
 
-/** The key under which `view.faults` keeps the raw counts, if reading the count of an unlimited fault would throw. */
+/**
+ * The key under which `view.faults` keeps the raw counts, if reading the count of an unlimited
+ * fault would throw.
+ */
 export const recordedFaults = Symbol.for('faultline.recordedFaults');
 
 /**
- * The key of a view's test whether a clock differs from the true time. A clock can start wrong without any step of
- * drift.
+ * The key of a view's test whether a clock differs from the true time. A clock can start wrong
+ * without any step of drift.
  */
 export const wrongClockTest = Symbol.for('faultline.wrongClockTest');
 
-/** A condition that is also true once one of the faults has occurred. For a step, the state after it decides. */
+/**
+ * A condition that is also true once one of the faults has occurred. For a step, the state after it
+ * decides.
+ */
 export function excused<Views extends View[]>(
   holds: (...views: Views) => boolean,
   notes: UnlessFault | undefined,

@@ -1,4 +1,7 @@
-/** Turns the roles of a protocol into the processes of a model, with their charts, inputs and stimuli. */
+/**
+ * Turns the roles of a protocol into the processes of a model, with their charts, inputs and
+ * stimuli.
+ */
 import type { NamedStimulus } from './stimulus-objects.ts';
 import type { AnyStateMachine } from 'xstate';
 import { FaultlineError } from '../base/errors.ts';
@@ -40,13 +43,16 @@ export interface ProcessDeclaration {
   /** The possible inputs. Each one adds initial states. */
   readonly inputs: readonly unknown[];
   /**
-   * The role's fixed stimuli. Empty if they depend on the local state. `stimuliIn` gives those of a state in both
-   * cases.
+   * The role's fixed stimuli. Empty if they depend on the local state. `stimuliIn` gives those of a
+   * state in both cases.
    */
   readonly stimuli: readonly { readonly type: string }[];
   /** The role's function `stimuli`, if it reads the local state of this process. */
   readonly chooseStimuli?: ChooseStimuli | undefined;
-  /** Present if a system is to try only a sample of the stimuli. It is called once for each local state. @internal */
+  /**
+   * Present if a system is to try only a sample of the stimuli. It is called once for each local
+   * state. @internal
+   */
   readonly sampleStimuli?: (() => StimulusSample) | undefined;
   /** The declared answers of the actors that the chart invokes, by name. */
   readonly actors?: Readonly<Record<string, ActorAnswers>> | undefined;
@@ -59,7 +65,10 @@ export interface ProcessDeclaration {
   readonly heartbeatMs?: number;
   /** For timers in `awaits`, the tags of a process that won't answer. */
   readonly givesUpOn?: Role['givesUpOn'];
-  /** The stimuli and timers that are never fair and don't end a deadlock. Undefined if there are none. */
+  /**
+   * The stimuli and timers that are never fair and don't end a deadlock. Undefined if there are
+   * none.
+   */
   readonly failures?: readonly string[];
   /** For each type of message that it sends, the field whose items arrive in any order. */
   readonly anyOrder?: NonNullable<Role['anyOrder']>;
@@ -70,17 +79,25 @@ export interface ProcessDeclaration {
   readonly logRules?: RoleLogRules;
   /** Present if the process is a ready-made server. */
   readonly server?: ServerTraits;
-  /** Whether a restarted client keeps its session alive, as in older traces. See `Role`. @internal */
+  /**
+   * Whether a restarted client keeps its session alive, as in older traces. See `Role`. @internal
+   */
   readonly revivesSessions?: boolean;
   /** The earlier rules for servers and sessions that a trace was made with. @internal */
   readonly rules?: Role['rules'];
   /** Present if the process runs ordinary code. Its chart is then empty. */
   readonly program?: Program;
-  /** Decides what happens when the chart does something that a model can't represent, such as reading the clock. The processes of a role share it. @internal */
+  /**
+   * Decides what happens when the chart does something that a model can't represent, such as
+   * reading the clock. The processes of a role share it. @internal
+   */
   readonly policy: ProcessPolicy;
 }
 
-/** Adapts a role to a model's faults: a ready-made server gets the rules for restarts and crashes only if these can happen. */
+/**
+ * Adapts a role to a model's faults: a ready-made server gets the rules for restarts and crashes
+ * only if these can happen.
+ */
 export function roleUnder({ crash }: Faults, name: string, role: Role): Role {
   const { server } = role;
   if (server === undefined) return role;
@@ -101,7 +118,10 @@ export function roleUnder({ crash }: Faults, name: string, role: Role): Role {
   return lateRequests ? withoutLateReplies(changed, lateRequests) : changed;
 }
 
-/** Whether a role follows older rules for connections and heartbeats, as in an older trace, `faultline run` and its logs. @internal */
+/**
+ * Whether a role follows older rules for connections and heartbeats, as in an older trace,
+ * `faultline run` and its logs. @internal
+ */
 export function hasEarlierRules(
   role: Pick<ProcessDeclaration, 'rules' | 'revivesSessions'>,
 ): boolean {
@@ -117,8 +137,8 @@ function idsOf(name: string, { count }: Role): readonly ProcessId[] {
 export function processesOf(name: string, role: Role, mutation: Mutation<RoleRecord> | undefined) {
   const chart = mutation?.charts?.[name]?.(role.chart) ?? role.chart;
   const policy = role.makePolicy?.() ?? strictPolicy();
-  // A check freezes the answers of actors, so it takes a copy. No chart can tell, because each delivery is a copy
-  // anyway.
+  // A check freezes the answers of actors, so it takes a copy. No chart can tell, because each
+  // delivery is a copy anyway.
   const actors = frozenCopy(role.actors);
   return idsOf(name, role).map((id, index): ProcessDeclaration => {
     const info = { id, index };
@@ -160,7 +180,8 @@ function areEvents(stimuli: unknown): boolean {
 }
 
 /**
- * Calls a role's function `stimuli` without a local state. If it doesn't ask for one, its list applies in every state.
+ * Calls a role's function `stimuli` without a local state. If it doesn't ask for one, its list
+ * applies in every state.
  *
  * @throws FaultlineError `FL206` if the list depends on chance.
  */
@@ -183,11 +204,13 @@ function declaredStimuli(
     if (called.value instanceof Promise) called.value.catch(() => undefined);
     return called;
   };
-  // The getters for the local state aren't enumerable, so a function that spreads its argument into an event gets only the id and the index.
+  // The getters for the local state aren't enumerable, so a function that spreads its argument into
+  // an event gets only the id and the index.
   const { value, failure, used } = call({ get });
   if (readCount === 0 && failure !== undefined) call({ enumerable: true, get });
   if (readCount === 0) {
-    // Also detect a function that reads the local state from a copy of its argument, and tolerates that it is missing there.
+    // Also detect a function that reads the local state from a copy of its argument, and tolerates
+    // that it is missing there.
     const read = (_: unknown, key: PropertyKey) => (key === 'toJSON' ? undefined : get());
     call({ enumerable: true, value: new Proxy(get, { get: read, has: get, ownKeys: get }) });
   }
@@ -205,8 +228,8 @@ function declaredStimuli(
 /**
  * Calls the protocol's function `roles`.
  *
- * @throws FaultlineError `FL206` if the roles depend on chance. A time, as in a context that notes its start, is
- *   allowed.
+ * @throws FaultlineError `FL206` if the roles depend on chance. A time, as in a context that notes
+ *   its start, is allowed.
  */
 export function rolesForModel(protocol: Protocol, parameters: ParameterValues): RoleRecord {
   const { value, failure, used } = withoutClock(() => protocol.rolesFor(parameters));
@@ -223,7 +246,10 @@ function inputsOf(role: Role, name: string, info: ProcessInfo): readonly unknown
   return value;
 }
 
-/** The error for a declaration whose value isn't repeatable, such as a random input. A check would explore only one of its values. */
+/**
+ * The error for a declaration whose value isn't repeatable, such as a random input. A check would
+ * explore only one of its values.
+ */
 export function unsteady(what: string, source: string): FaultlineError {
   return new FaultlineError(
     'FL206',

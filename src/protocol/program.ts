@@ -4,11 +4,14 @@ import { requireKeys, requireKind, type Keys } from '../base/errors.ts';
 import { role, type ProcessId, type ProcessInfo, type Role } from './role.ts';
 
 /**
- * Declares a role from ordinary code. Each process has its own virtual timers, clock and random numbers.
+ * Declares a role from ordinary code. Each process has its own virtual timers, clock and random
+ * numbers.
  *
- * A protocol with such a role runs at random, in `expectNoViolation` and `faultline walk`. No search is exhaustive for it.
+ * A protocol with such a role runs at random, in `expectNoViolation` and `faultline walk`. No
+ * search is exhaustive for it.
  *
- * @param start - Starts one process and returns its handlers. A restart calls it again. It may be asynchronous.
+ * @param start - Starts one process and returns its handlers. A restart calls it again. It may be
+ *   asynchronous.
  * @param options - See {@link ProgramOptions}.
  * @throws FaultlineError `FL108` for an invalid option.
  *
@@ -66,10 +69,11 @@ export interface ProgramHost extends ProcessInfo {
   /** Sends a copy of a message: JSON, text or bytes. */
   readonly send: (to: ProcessId, message: unknown) => void;
   /**
-   * Sends a message, and resolves with what the receiver's `receive` returns. A chart's reply is the message that it
-   * sends back in the same step. The network can delay or lose the reply, too.
+   * Sends a message, and resolves with what the receiver's `receive` returns. A chart's reply is
+   * the message that it sends back in the same step. The network can delay or lose the reply, too.
    *
-   * @param timeoutMs - After this time, the promise rejects with an error named `TimeoutError`. By default, it waits forever.
+   * @param timeoutMs - After this time, the promise rejects with an error named `TimeoutError`. By
+   *   default, it waits forever.
    */
   readonly request: <Reply = any>(
     to: ProcessId,
@@ -78,8 +82,8 @@ export interface ProgramHost extends ProcessInfo {
   ) => Promise<Reply>;
   readonly storage: ProgramStorage;
   /**
-   * Runs `work` in a later step, and resolves with its result. A crash before that step cancels it. The calls of one
-   * process finish in the order in which they were made.
+   * Runs `work` in a later step, and resolves with its result. A crash before that step cancels it.
+   * The calls of one process finish in the order in which they were made.
    *
    * @param label - Names the step in a diagram.
    */
@@ -87,14 +91,18 @@ export interface ProgramHost extends ProcessInfo {
   /** Sends a copy of an event to all monitors, with this process as `from`. */
   readonly observe: <Event extends { readonly type: string }>(event: Event) => void;
   /**
-   * Loads a package or file with all its imports anew for this start, so that no other process shares their variables.
+   * Loads a package or file with all its imports anew for this start, so that no other process
+   * shares their variables.
    *
    * @param specifier - As in an `import` of the calling file.
    */
   readonly load: <Module = any>(specifier: string) => Module;
 }
 
-/** The data of a process that survives a crash. Values are copied when they are written and when they are read. */
+/**
+ * The data of a process that survives a crash. Values are copied when they are written and when
+ * they are read.
+ */
 export interface ProgramStorage {
   readonly get: <Value = any>(key: string) => Value | undefined;
   readonly set: (key: string, value: unknown) => void;
@@ -106,31 +114,47 @@ export interface ProgramStorage {
 export interface ProgramHandlers<State extends object = object> {
   /** Handles a message. If it came from `request`, the result or its promise is the reply. */
   readonly receive?: (message: any, from: ProcessId) => unknown;
-  /** What users can ask of the process at any moment, by name. The number is unique in a run, and at least 1. */
+  /**
+   * What users can ask of the process at any moment, by name. The number is unique in a run, and at
+   * least 1.
+   */
   readonly stimuli?: Readonly<Record<string, (n: number) => unknown>>;
   /** Whether the stimulus with this name is possible now. By default, all are. */
   readonly accepts?: (stimulus: string) => boolean;
-  /** The data that properties read as `context`, and that diagrams show. It is called and copied after each step. */
+  /**
+   * The data that properties read as `context`, and that diagrams show. It is called and copied
+   * after each step.
+   */
   readonly state?: () => State;
   /** With `order: 'connections'`: a connection to another process has opened. */
   readonly connected?: (peer: ProcessId) => unknown;
-  /** With `order: 'connections'`: the connection has broken, and its in-flight messages are lost. */
+  /**
+   * With `order: 'connections'`: the connection has broken, and its in-flight messages are lost.
+   */
   readonly disconnected?: (peer: ProcessId) => unknown;
 }
 
 /** The options of a {@link program}. */
 export interface ProgramOptions<Count extends number | undefined = number | undefined> {
-  /** How many processes play the role: `role1`, `role2` and so on. By default there is one, named like the role. */
+  /**
+   * How many processes play the role: `role1`, `role2` and so on. By default there is one, named
+   * like the role.
+   */
   readonly count?: Count;
-  /** Names a message that the role sends, for diagrams and random choices. By default, the name is its field `type`. */
+  /**
+   * Names a message that the role sends, for diagrams and random choices. By default, the name is
+   * its field `type`.
+   */
   readonly typeOf?: ((message: any) => string | undefined) | undefined;
   /** Whether an uncaught error is a `violation` (the default), or a `crash` of its process. */
   readonly throws?: 'violation' | 'crash' | undefined;
-  /** The maximum number of stimuli in a run, for all processes of the role together. Default: 10. */
+  /**
+   * The maximum number of stimuli in a run, for all processes of the role together. Default: 10.
+   */
   readonly stimuliMax?: number | undefined;
   /**
-   * How much virtual time the processes get to satisfy the liveness properties, once faults have stopped. Default: 30
-   * seconds, or ten times the longest timer if that is more.
+   * How much virtual time the processes get to satisfy the liveness properties, once faults have
+   * stopped. Default: 30 seconds, or ten times the longest timer if that is more.
    */
   readonly calmMs?: number | undefined;
 }

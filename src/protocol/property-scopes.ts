@@ -21,7 +21,8 @@ type LivenessScope =
   | 'goal';
 
 /**
- * What each kind of property makes a claim about. A new kind is treated like the others in its scope.
+ * What each kind of property makes a claim about. A new kind is treated like the others in its
+ * scope.
  */
 const propertyScopes = {
   invariant: 'everyState',
@@ -41,15 +42,24 @@ const propertyScopes = {
     : SafetyScope;
 };
 
-/** The questions that searches, walks, logs and reports may ask about a property's scope. They never compare its name, so a new scope can't be overlooked. */
+/**
+ * The questions that searches, walks, logs and reports may ask about a property's scope. They never
+ * compare its name, so a new scope can't be overlooked.
+ */
 interface ScopeTraits {
   /** Whether the property is decided on the whole graph, after all states have been found. */
   readonly isLiveness: boolean;
-  /** Whether the predicate `holds` must be true all along a run, so that a log can be checked against it. */
+  /**
+   * Whether the predicate `holds` must be true all along a run, so that a log can be checked
+   * against it.
+   */
   readonly isAssertion: boolean;
   /** Whether the property's predicate takes the states before and after a step. */
   readonly readsStep: boolean;
-  /** Whether the property depends on which steps are enabled. Obsolete messages and the bounds of a search can change that. */
+  /**
+   * Whether the property depends on which steps are enabled. Obsolete messages and the bounds of a
+   * search can change that.
+   */
   readonly readsDeadlocks: boolean;
   /** Whether a single state violates the property, whatever path leads there. */
   readonly isViolatedByState: boolean;

@@ -139,7 +139,8 @@ const propertyKeys = {
 } satisfies { [Kind in PropertyKind]: Keys<Extract<Property, { readonly kind: Kind }>> };
 
 /**
- * Checks that a property has a sentence, and only keys that its kind uses. For example, an invariant can't have `fairness`.
+ * Checks that a property has a sentence, and only keys that its kind uses. For example, an
+ * invariant can't have `fairness`.
  *
  * @throws FaultlineError `FL108`.
  * @internal
@@ -160,15 +161,18 @@ export function requirePropertyKeys(name: string, property: Property): void {
 /** The functions that make properties, typed for the roles of one protocol. */
 export interface PropertyTools<Roles extends RoleRecord, Parameters extends ParameterValues> {
   /**
-   * A condition that must be true in every reachable state (safety), or in those where `when` is true. A
-   * check reports an invariant whose `when` is never true, because it says nothing.
+   * A condition that must be true in every reachable state (safety), or in those where `when` is
+   * true. A check reports an invariant whose `when` is never true, because it says nothing.
    */
   readonly invariant: (
     says: string,
     holds: StatePredicate<View<Roles, Parameters>>,
     notes?: PropertyNotes<Parameters> &
       UnlessFault & {
-        /** Limits the invariant to the states in which this is true. A check warns you if it is never true. */
+        /**
+         * Limits the invariant to the states in which this is true. A check warns you if it is
+         * never true.
+         */
         readonly when?: StatePredicate<View<Roles, Parameters>>;
       },
   ) => Invariant;
@@ -179,7 +183,8 @@ export interface PropertyTools<Roles extends RoleRecord, Parameters extends Para
     notes?: PropertyNotes<Parameters> & UnlessFault,
   ) => StepInvariant;
   /**
-   * A condition that must be true in at least one reachable state. Use it to show that a spec isn't vacuous.
+   * A condition that must be true in at least one reachable state. Use it to show that a spec isn't
+   * vacuous.
    */
   readonly reachable: (
     says: string,
@@ -187,32 +192,37 @@ export interface PropertyTools<Roles extends RoleRecord, Parameters extends Para
     notes?: PropertyNotes<Parameters>,
   ) => Reachable;
   /**
-   * Requires that no reachable state is deadlocked, except where `ends` is true. By default, a state can be
-   * an end if every process that is up has reached a final state of its chart.
+   * Requires that no reachable state is deadlocked, except where `ends` is true. By default, a
+   * state can be an end if every process that is up has reached a final state of its chart.
    *
-   * A state is deadlocked if neither it nor any state reachable by repairs alone (restart, resume, heal)
-   * enables a delivery, timeout, stimulus or tick. A fault that can still occur does not prevent a deadlock.
+   * A state is deadlocked if neither it nor any state reachable by repairs alone (restart, resume,
+   * heal) enables a delivery, timeout, stimulus or tick. A fault that can still occur does not
+   * prevent a deadlock.
    */
   readonly deadlockFree: (
     says: string,
     notes?: PropertyNotes<Parameters> &
       UnlessFault & {
-        /** The states in which the system may stop. By default, those in which every process that is up is in a final state. */
+        /**
+         * The states in which the system may stop. By default, those in which every process that is
+         * up is in a final state.
+         */
         readonly ends?: StatePredicate<View<Roles, Parameters>>;
       },
   ) => DeadlockFree;
   /**
-   * Requires that this protocol refines a more abstract one: each initial state maps to an initial state of
-   * the abstract protocol, and each step maps to one of its steps or changes nothing.
+   * Requires that this protocol refines a more abstract one: each initial state maps to an initial
+   * state of the abstract protocol, and each step maps to one of its steps or changes nothing.
    *
-   * Refinement limits what can happen, not what must happen. A protocol that does nothing refines any other.
+   * Refinement limits what can happen, not what must happen. A protocol that does nothing refines
+   * any other.
    *
    * @param abstract - Made by `defineProtocol`. All its states are explored.
-   * @param mapping - Describes the abstract state that corresponds to a state of this protocol. `FL307` if
-   * the description matches several abstract states.
+   * @param mapping - Describes the abstract state that corresponds to a state of this protocol.
+   *   `FL307` if the description matches several abstract states.
    *
-   * Source: Abadi & Lamport, "The existence of refinement mappings", Theoretical Computer Science 82(2),
-   * 1991.
+   * Source: Abadi & Lamport, "The existence of refinement mappings", Theoretical Computer Science
+   * 82(2), 1991.
    *
    * @example
    * const { refines } = propertiesFor<typeof roles>();
@@ -260,8 +270,9 @@ export interface PropertyTools<Roles extends RoleRecord, Parameters extends Para
     notes?: LivenessNotes<Parameters> & UnlessFault,
   ) => EventuallyAlways;
   /**
-   * A goal that must still be reachable from every reachable state (`AG EF` in CTL). It needs no fairness, and its
-   * counterexample is a path into a trap. If a counter grows forever in the trap, the verdict is `unknown`, with that path.
+   * A goal that must still be reachable from every reachable state (`AG EF` in CTL). It needs no
+   * fairness, and its counterexample is a path into a trap. If a counter grows forever in the trap,
+   * the verdict is `unknown`, with that path.
    *
    * @example
    * const { alwaysReachable } = propertiesFor<typeof roles>();
@@ -273,16 +284,16 @@ export interface PropertyTools<Roles extends RoleRecord, Parameters extends Para
     notes?: PropertyNotes<Parameters>,
   ) => AlwaysReachable;
   /**
-   * Requires that a formula of linear temporal logic is true of every fair behavior. The syntax is SPIN's:
-   * `!` `X` `[]` `<>`, `U` `V` `W`, `&&` `||` `->` `<->`, or words (`always`, `eventually`, `until` …).
-   * Predicates are the names in `where`. See `parseLtl` for operator precedence.
+   * Requires that a formula of linear temporal logic is true of every fair behavior. The syntax is
+   * SPIN's: `!` `X` `[]` `<>`, `U` `V` `W`, `&&` `||` `->` `<->`, or words (`always`, `eventually`,
+   * `until` …). Predicates are the names in `where`. See `parseLtl` for operator precedence.
    *
-   * `X p` refers to the state after the next action, even if that action changes nothing, and to the same
-   * state if nothing more happens. It counts the actions of the network and of all processes, so you rarely
-   * want it.
+   * `X p` refers to the state after the next action, even if that action changes nothing, and to
+   * the same state if nothing more happens. It counts the actions of the network and of all
+   * processes, so you rarely want it.
    *
-   * @throws FaultlineError `FL304` for a syntax error, with its position. `FL306` if the formula uses a name
-   * that isn't in `where`, or doesn't use one that is.
+   * @throws FaultlineError `FL304` for a syntax error, with its position. `FL306` if the formula
+   *   uses a name that isn't in `where`, or doesn't use one that is.
    *
    * @example
    * const { ltl } = propertiesFor<typeof roles>();
@@ -308,14 +319,18 @@ export interface PropertyTools<Roles extends RoleRecord, Parameters extends Para
 export interface PropertyNotes<
   Parameters extends ParameterValues = ParameterValues,
 > extends Premises {
-  /** What a violation means, in a few words: `two clients hold the lock`. The lab makes it the headline. */
+  /**
+   * What a violation means, in a few words: `two clients hold the lock`. The lab makes it the
+   * headline.
+   */
   readonly harm?: string;
   /** Where the protocol's publication states the property. */
   readonly source?: string;
   /**
-   * Whether the property applies to these parameters. It always does by default. Use it for a property that
-   * would hold only because the parameters rule out the situation, or that reads `view.faults`, which doesn't count
-   * faults without a limit: `(_, counted) => counted.crashes`. A check lists the properties that it skips.
+   * Whether the property applies to these parameters. It always does by default. Use it for a
+   * property that would hold only because the parameters rule out the situation, or that reads
+   * `view.faults`, which doesn't count faults without a limit: `(_, counted) => counted.crashes`. A
+   * check lists the properties that it skips.
    *
    * @example
    * const { reachable } = propertiesFor<typeof roles>();
@@ -331,22 +346,23 @@ export interface LivenessNotes<
   Parameters extends ParameterValues = ParameterValues,
 > extends PropertyNotes<Parameters> {
   /**
-   * What is assumed about every behavior. By default, messages are delivered, timers fire and time passes
-   * (see {@link defaultFairness}). With an empty list a behavior can stop anywhere.
+   * What is assumed about every behavior. By default, messages are delivered, timers fire and time
+   * passes (see {@link defaultFairness}). With an empty list a behavior can stop anywhere.
    */
   readonly fairness?: readonly Fairness[];
 }
 
 /**
- * Whether a property is about what follows a state. Such a property is checked after all states have been found.
+ * Whether a property is about what follows a state. Such a property is checked after all states
+ * have been found.
  */
 export function isLiveness(property: Property): property is LivenessProperty {
   return hasTrait(property, 'isLiveness');
 }
 
 /**
- * The functions that make properties, typed for the roles of one protocol. Use it if the properties are in
- * their own file. Otherwise `defineProtocol` passes the same functions to `properties`.
+ * The functions that make properties, typed for the roles of one protocol. Use it if the properties
+ * are in their own file. Otherwise `defineProtocol` passes the same functions to `properties`.
  *
  * @example
  * const { invariant } = propertiesFor<typeof roles>();
@@ -365,7 +381,8 @@ const tools: PropertyTools<RoleRecord, ParameterValues> = {
       when &&
       ((view: View) => {
         const premise: unknown = when(view);
-        // A premise that isn't a boolean is passed on, so that it is rejected like a non-boolean result of `holds`.
+        // A premise that isn't a boolean is passed on, so that it is rejected like a non-boolean
+        // result of `holds`.
         return premise === false || (premise === true ? holds(view) : (premise as boolean));
       });
     return { kind: 'invariant', says, holds: excused(presumed ?? holds, notes), ...notes };
@@ -465,8 +482,8 @@ export interface AbstractProcess {
 }
 
 /**
- * A state of the abstract protocol, as a mapping describes it. The description must match exactly one
- * reachable state.
+ * A state of the abstract protocol, as a mapping describes it. The description must match exactly
+ * one reachable state.
  */
 export interface AbstractState {
   /** The chart state of each process, optionally with context values. */
@@ -483,7 +500,8 @@ export interface AbstractProtocol {
 }
 
 /**
- * A class of actions: all actions of one kind, or only those of one process, message, timer or stimulus.
+ * A class of actions: all actions of one kind, or only those of one process, message, timer or
+ * stimulus.
  */
 export type ActionClass =
   | {
@@ -512,13 +530,17 @@ export type ActionClass =
       /** The type of the event. */
       readonly event?: string;
       /**
-       * Makes each choice a class of its own, like `\A p : WF(Flush(p))` in TLA+. With `true`, a choice is a stimulus with its
-       * whole payload. With a list of fields, stimuli of one type that agree in these fields are one choice.
+       * Makes each choice a class of its own, like `\A p : WF(Flush(p))` in TLA+. With `true`, a
+       * choice is a stimulus with its whole payload. With a list of fields, stimuli of one type
+       * that agree in these fields are one choice.
        */
       readonly each?: boolean | readonly string[];
     }
   | {
-      /** A promise or an observable that the process has invoked does something. Each is a class of its own. */
+      /**
+       * A promise or an observable that the process has invoked does something. Each is a class of
+       * its own.
+       */
       readonly kind: 'answer';
       /** The process that has invoked it. */
       readonly process?: ProcessId;
@@ -546,22 +568,27 @@ export type FairKind = ActionClass['kind'];
 /**
  * A fairness assumption of a liveness property: some actions aren't postponed forever.
  *
- * For deliveries, each message is a class of its own, identified by sender, receiver and content. With `weak`
- * fairness, a message that can always be delivered from some point on is eventually delivered. With `strong`
- * fairness, a message that can be delivered infinitely often is delivered infinitely often. In a `fifo`
- * network this applies to the head of each channel. A process that is down, paused or cut off can't receive
- * messages.
+ * For deliveries, each message is a class of its own, identified by sender, receiver and content.
+ * With `weak` fairness, a message that can always be delivered from some point on is eventually
+ * delivered. With `strong` fairness, a message that can be delivered infinitely often is delivered
+ * infinitely often. In a `fifo` network this applies to the head of each channel. A process that is
+ * down, paused or cut off can't receive messages.
  *
- * Each timer is a class of its own, too, from its start to its end. A step that starts the timer anew interrupts the
- * wait for it. With `weak` fairness, a watchdog that is always fed in time never fires; with `strong`, it does.
+ * Each timer is a class of its own, too, from its start to its end. A step that starts the timer
+ * anew interrupts the wait for it. With `weak` fairness, a watchdog that is always fed in time
+ * never fires; with `strong`, it does.
  *
- * For the other kinds, the actions of one process form one class. If a process has several stimuli, taking one of them is
- * enough. To require a specific one, name the stimulus. To require each of its payloads, add `each: true`.
+ * For the other kinds, the actions of one process form one class. If a process has several stimuli,
+ * taking one of them is enough. To require a specific one, name the stimulus. To require each of
+ * its payloads, add `each: true`.
  *
  * Source: Lamport, "The temporal logic of actions", TOPLAS 16(3), 1994, §5 (WF and SF).
  */
 export interface Fairness {
-  /** `weak`: an action eventually occurs if it stays enabled. `strong`: also if it is enabled again and again. */
+  /**
+   * `weak`: an action eventually occurs if it stays enabled. `strong`: also if it is enabled again
+   * and again.
+   */
   readonly kind: 'weak' | 'strong';
   /** The actions that the assumption is about. */
   readonly of: ActionClass;
@@ -585,8 +612,8 @@ export function isFairKind(kind: string): kind is FairKind {
 }
 
 /**
- * The default assumptions: a message that can always be delivered is eventually delivered, timers fire,
- * promises and observables answer, and time passes. Stimuli and repairs may never occur.
+ * The default assumptions: a message that can always be delivered is eventually delivered, timers
+ * fire, promises and observables answer, and time passes. Stimuli and repairs may never occur.
  *
  * @example
  * const fairness = [...defaultFairness, weak('restart')];
@@ -599,8 +626,8 @@ export const defaultFairness: readonly Fairness[] = [
 ];
 
 /**
- * Assumes weak fairness: actions that are enabled in every state from some point on are taken infinitely
- * often.
+ * Assumes weak fairness: actions that are enabled in every state from some point on are taken
+ * infinitely often.
  *
  * @throws FaultlineError `FL108` for an unknown key, `FL303` for a fault.
  *

@@ -219,7 +219,8 @@ invariant('an answer', (view) => view.processes.length);
 // @ts-expect-error A step invariant is asked about two states of its roles.
 stepInvariant('two states', (before: View, after: number) => before === after);
 
-// What names a property: expectations and mutations, beside the properties or in files of their own.
+// What names a property: expectations and mutations, beside the properties or in files of their
+// own.
 const named = {
   ...protocol,
   properties: { safe: invariant('it is safe', () => true) },

@@ -15,7 +15,10 @@ const lamp = setup({ types: { events: {} as { type: 'press' } } }).createMachine
   states: { off: { on: { press: 'on' } }, on: { on: { press: 'off' } } },
 });
 
-/** A protocol of lamps, with parts of the declaration replaced by values that the types would reject. */
+/**
+ * A protocol of lamps, with parts of the declaration replaced by values that the types would
+ * reject.
+ */
 function lampsWith(changes: object): Protocol {
   return defineProtocol({
     id: 'lamps',

@@ -1,4 +1,6 @@
-/** Declares protocols. `defineProtocol` validates a user's declaration, and fills in the defaults. */
+/**
+ * Declares protocols. `defineProtocol` validates a user's declaration, and fills in the defaults.
+ */
 import type { AnyStateMachine } from 'xstate';
 import { FaultlineError, requireKeys, requireKind, type Keys } from '../base/errors.ts';
 import { changedChart, type ChartChange } from './chart-change.ts';
@@ -45,7 +47,10 @@ import { type Monitor, monitorProperties, watchedBy } from './monitor.ts';
 /** A value, or a function that returns it for the parameters of a check. */
 export type ByParameters<Parameters, Value> = Value | ((parameters: Parameters) => Value);
 
-/** A value, or a function that returns it for the parameters of a check and for the faults that the check allows. */
+/**
+ * A value, or a function that returns it for the parameters of a check and for the faults that the
+ * check allows.
+ */
 type ByModel<Parameters, Value> =
   Value | ((parameters: Parameters, allowed: AllowedFaults) => Value);
 
@@ -60,7 +65,10 @@ export interface Mutation<
   readonly says: string;
   /** The property that must be violated. */
   readonly violates: PropertyName;
-  /** The title of the option that the mutation belongs to, such as `Pre-votes`. Leave it out for the protocol's core. */
+  /**
+   * The title of the option that the mutation belongs to, such as `Pre-votes`. Leave it out for the
+   * protocol's core.
+   */
   readonly group?: string;
   /** The length of the shortest counterexample in steps, with the parameters below. */
   readonly steps?: number;
@@ -68,7 +76,10 @@ export interface Mutation<
    * The smallest parameters that show the bug. Parameters that are left out have their defaults.
    */
   readonly parameters?: Partial<Parameters>;
-  /** Earlier values of `parameters`. Set them when you change one, so that old links to the mutation still open. */
+  /**
+   * Earlier values of `parameters`. Set them when you change one, so that old links to the mutation
+   * still open.
+   */
   readonly legacyParameters?: Partial<Parameters>;
   /** How the charts of the roles differ from the correct ones. */
   readonly charts?: Charts;
@@ -87,7 +98,10 @@ type BrokenCharts<Roles extends RoleRecord> = {
   readonly [Name in keyof Roles]?: (chart: ChartOf<Roles, Name>) => AnyStateMachine;
 };
 
-/** A mutation as the author declares it. Each chart is changed by a function, or by a patch with only what differs. */
+/**
+ * A mutation as the author declares it. Each chart is changed by a function, or by a patch with
+ * only what differs.
+ */
 type DeclaredMutation<
   Roles extends RoleRecord,
   PropertyName extends string,
@@ -102,8 +116,8 @@ type DeclaredMutation<
 >;
 
 /**
- * The type of a protocol's mutations. Use it with `as const satisfies` if they are in their own file: `defineProtocol`
- * then checks the names of the properties that they violate.
+ * The type of a protocol's mutations. Use it with `as const satisfies` if they are in their own
+ * file: `defineProtocol` then checks the names of the properties that they violate.
  *
  * @example
  * const mutations = {
@@ -147,12 +161,15 @@ export interface ProtocolDeclaration<
   readonly parameters?: Parameters;
   /** Named sets of parameters. Parameters that a size leaves out have their defaults. */
   readonly sizes?: Readonly<Record<string, Partial<ValuesOf<Parameters>>>>;
-  /** What a size is for, by its name: `{ amnesic: 'a server restarts with an empty disk' }`. Lists of sizes show it. */
+  /**
+   * What a size is for, by its name: `{ amnesic: 'a server restarts with an empty disk' }`. Lists
+   * of sizes show it.
+   */
   readonly sizeDescriptions?: Readonly<Record<string, string>>;
   readonly roles: (parameters: ValuesOf<Parameters>) => Roles;
   /**
-   * Whether a behavior can start with these inputs. If roles have several `inputs`, every combination is an
-   * initial state unless this returns false.
+   * Whether a behavior can start with these inputs. If roles have several `inputs`, every
+   * combination is an initial state unless this returns false.
    */
   readonly initially?: (inputs: StartOf<Roles>) => boolean;
   /** The network between the processes. By default, an unordered network without faults. */
@@ -166,17 +183,30 @@ export interface ProtocolDeclaration<
    */
   readonly constraint?: (view: View<Roles, ValuesOf<Parameters>>) => boolean;
   /**
-   * Limits the steps that create work, such as `{ writer: { begin: 3 } }`. Time, retries and deliveries stay unlimited.
-   * If something keeps growing without them, the verdict is `unknown`, and offers some.
+   * Limits the steps that create work, such as `{ writer: { begin: 3 } }`. Time, retries and
+   * deliveries stay unlimited. If something keeps growing without them, the verdict is `unknown`,
+   * and offers some.
    */
   readonly budgets?: ByParameters<ValuesOf<Parameters>, Budgets | undefined>;
-  /** Checks only the runs with at most this many timeouts and stimuli. A timed model counts ticks instead of timeouts. */
+  /**
+   * Checks only the runs with at most this many timeouts and stimuli. A timed model counts ticks
+   * instead of timeouts.
+   */
   readonly eventsMax?: ByParameters<ValuesOf<Parameters>, number | undefined>;
-  /** Checks only the paths with at most this many states, including the initial one. It excludes `eventsMax`. */
+  /**
+   * Checks only the paths with at most this many states, including the initial one. It excludes
+   * `eventsMax`.
+   */
   readonly depthMax?: ByParameters<ValuesOf<Parameters>, number | undefined>;
-  /** If messages pile up, liveness, deadlocks and traps pass with at most this many copies of each message in flight. */
+  /**
+   * If messages pile up, liveness, deadlocks and traps pass with at most this many copies of each
+   * message in flight.
+   */
   readonly copiesMax?: ByParameters<ValuesOf<Parameters>, number | undefined>;
-  /** If the code reads the clock and has no proof, the check passes although waits of more milliseconds are only sampled. */
+  /**
+   * If the code reads the clock and has no proof, the check passes although waits of more
+   * milliseconds are only sampled.
+   */
   readonly sampledAfterMs?: ByParameters<ValuesOf<Parameters>, number | undefined>;
   readonly properties?:
     Properties | ((tools: PropertyTools<Roles, ValuesOf<Parameters>>) => Properties);
@@ -185,32 +215,49 @@ export interface ProtocolDeclaration<
    */
   readonly monitors?: ByParameters<ValuesOf<Parameters>, Readonly<Record<MonitorName, Monitor>>>;
   /**
-   * Named values derived from a state, such as the votes that a candidate has. The lab and traces show them.
+   * Named values derived from a state, such as the votes that a candidate has. The lab and traces
+   * show them.
    */
   readonly aliases?: Readonly<Record<string, (view: View<Roles, ValuesOf<Parameters>>) => unknown>>;
   /** A table that sums up a state. The lab shows it. */
   readonly scene?: (view: View<Roles, ValuesOf<Parameters>>) => Scene;
-  /** How the processes of each role look in pictures: their shape, fill, badge, bar, cells and value. */
+  /**
+   * How the processes of each role look in pictures: their shape, fill, badge, bar, cells and
+   * value.
+   */
   readonly looks?: LooksOf<Roles, ValuesOf<Parameters>>;
-  /** Something that the processes share, such as the file that a lock protects. The lab draws it between them. */
+  /**
+   * Something that the processes share, such as the file that a lock protects. The lab draws it
+   * between them.
+   */
   readonly resource?: (
     view: View<Roles, ValuesOf<Parameters>>,
     run: RunSoFar<View<Roles, ValuesOf<Parameters>>>,
   ) => SharedResource;
   /**
-   * What the protocol lacks in a state until a failure is repaired: `no majority for a new election`. The lab and captions
-   * say it, so it must stay true with a mutation, and while earlier messages still arrive.
+   * What the protocol lacks in a state until a failure is repaired:
+   * `no majority for a new election`. The lab and captions say it, so it must stay true with a
+   * mutation, and while earlier messages still arrive.
    */
   readonly outage?: (view: View<Roles, ValuesOf<Parameters>>) => string | undefined;
   /** How steps read in traces, in the lab and on pages, where the names of events don't say it. */
   readonly sentences?: SentencesOf<Roles>;
-  /** Steps that are worth seeing, by title. The lab takes them at a click. They can depend on the current state. */
+  /**
+   * Steps that are worth seeing, by title. The lab takes them at a click. They can depend on the
+   * current state.
+   */
   readonly situations?: Readonly<
     Record<string, SituationSteps | ((view: View<Roles, ValuesOf<Parameters>>) => SituationSteps)>
   >;
-  /** Well-known counterexamples. `faultline check` shows one that fits the model instead of a shortest one, and draws it as a slide. */
+  /**
+   * Well-known counterexamples. `faultline check` shows one that fits the model instead of a
+   * shortest one, and draws it as a slide.
+   */
   readonly textbookRuns?: ByParameters<ValuesOf<Parameters>, readonly TextbookRun[]>;
-  /** How a run in the lab may go beyond its model: the parameters that only bound a check, those that allow restarts, and a sequel. */
+  /**
+   * How a run in the lab may go beyond its model: the parameters that only bound a check, those
+   * that allow restarts, and a sequel.
+   */
   readonly freePlay?: FreePlay<ValuesOf<Fixed<Parameters>>, View<Roles, ValuesOf<Parameters>>>;
   /** The properties that this protocol is known to violate. All others are expected to hold. */
   readonly expectations?: ByModel<
@@ -218,18 +265,21 @@ export interface ProtocolDeclaration<
     Readonly<Partial<Record<keyof Fixed<Properties> | Watched<MonitorName>, 'violated'>>>
   >;
   /**
-   * A sentence that the result shows if the faults of a check need an explanation, such as which variant of the protocol
-   * handles them. It changes no verdict.
+   * A sentence that the result shows if the faults of a check need an explanation, such as which
+   * variant of the protocol handles them. It changes no verdict.
    */
   readonly faultNote?: ByModel<ValuesOf<Parameters>, string | undefined>;
   /**
-   * What the model leaves out. With this field, even if it is `{}`, a result also names the faults that weren't tried. It
-   * changes no verdict.
+   * What the model leaves out. With this field, even if it is `{}`, a result also names the faults
+   * that weren't tried. It changes no verdict.
    */
   readonly limits?: ByParameters<ValuesOf<Parameters>, ModelLimits>;
   /** The main guarantees with their conditions, in the order in which a page lists them. */
   readonly promises?: readonly Promises[];
-  /** The properties that the protocol gives up by design. Where their violation is expected, the lab doesn't call it harm. */
+  /**
+   * The properties that the protocol gives up by design. Where their violation is expected, the lab
+   * doesn't call it harm.
+   */
   readonly tradeOffs?: readonly string[];
   readonly mutations?: Readonly<
     Record<
@@ -243,13 +293,19 @@ export interface ProtocolDeclaration<
   >;
   /** The mutants that may survive `mutate` although they change the behavior, with the reasons. */
   readonly survivors?: readonly AllowedSurvivors[];
-  /** What the log of an implementation may contain beyond the steps of the charts. Checks don't read it. */
+  /**
+   * What the log of an implementation may contain beyond the steps of the charts. Checks don't read
+   * it.
+   */
   readonly logs?: LogRules<Fixed<Roles>>;
 }
 
 /** Properties that a protocol guarantees under the same condition. */
 export interface Promises {
-  /** The condition, in words that follow "as long as": `servers keep their disks`. It must exclude every expected violation. */
+  /**
+   * The condition, in words that follow "as long as": `servers keep their disks`. It must exclude
+   * every expected violation.
+   */
   readonly asLongAs?: string;
   /** The names of the properties, the most important first. */
   readonly properties: readonly string[];
@@ -297,7 +353,10 @@ export interface Protocol {
   /** The properties by name. Those that monitors define come last. */
   readonly properties: Readonly<Record<string, Property>>;
   readonly monitorsFor: (parameters: ParameterValues) => Readonly<Record<string, Monitor>>;
-  /** The known violations. `allowed` defaults to the faults that the protocol declares with these parameters. */
+  /**
+   * The known violations. `allowed` defaults to the faults that the protocol declares with these
+   * parameters.
+   */
   readonly expectationsFor: (
     parameters: ParameterValues,
     allowed?: AllowedFaults,
@@ -382,13 +441,14 @@ const mutationKeys: Keys<Mutation> = {
 };
 
 /**
- * Declares a protocol: its charts, the number of processes, the network, the faults and the properties.
+ * Declares a protocol: its charts, the number of processes, the network, the faults and the
+ * properties.
  *
  * @returns The protocol, ready for `check`.
- * @throws FaultlineError `FL101` for an invalid name, `FL102` for a size or mutation that sets a parameter
- * out of range, `FL103` for a size that sets an unknown parameter or a description of an unknown size, `FL105` for a mutation or expectation that
- * names an unknown property, `FL107` for a monitor without a violation or hot state, `FL108` for an unknown
- * key.
+ * @throws FaultlineError `FL101` for an invalid name, `FL102` for a size or mutation that sets a
+ *   parameter out of range, `FL103` for a size that sets an unknown parameter or a description of
+ *   an unknown size, `FL105` for a mutation or expectation that names an unknown property, `FL107`
+ *   for a monitor without a violation or hot state, `FL108` for an unknown key.
  *
  * @example
  * const lamp = createMachine({
@@ -428,8 +488,8 @@ export function defineProtocol<
   });
   const faultsFor = (parameters: ValuesOf<Parameters>) =>
     valueFor(declaration.faults, parameters) ?? {};
-  // These are getters, because a protocol may reject some parameters in `network` or `faults`, and most expectations
-  // read neither.
+  // These are getters, because a protocol may reject some parameters in `network` or `faults`, and
+  // most expectations read neither.
   const declaredWith = (parameters: ValuesOf<Parameters>): AllowedFaults => ({
     get network() {
       return networkFor(parameters);
@@ -510,14 +570,18 @@ export function defineProtocol<
   return untyped;
 }
 
-/** Keeps only the expectations that are `'violated'`. Untyped specs may also have `'holds'` or `false`, and other code only tests whether an expectation exists. */
+/**
+ * Keeps only the expectations that are `'violated'`. Untyped specs may also have `'holds'` or
+ * `false`, and other code only tests whether an expectation exists.
+ */
 function onlyViolated(expectations: object): object {
   return Object.fromEntries(Object.entries(expectations).filter(([, one]) => one === 'violated'));
 }
 
 /** Normalizes a mutation, so that each change of a chart is a function. */
 function withFunctions(mutation: { readonly charts?: object } | undefined) {
-  // A test or a file without types can declare anything. A later validation reports what is wrong with it.
+  // A test or a file without types can declare anything. A later validation reports what is wrong
+  // with it.
   if (!mutation?.charts) return mutation;
   const charts = mapped(
     mutation.charts,
@@ -536,7 +600,8 @@ function mapped<Value, Result>(record: object, change: (value: Value) => Result)
 const declaredAt = new WeakMap<Protocol, Error>();
 
 /**
- * The stack of the call that declared a protocol, by which a test finds its file. Undefined for a changed copy.
+ * The stack of the call that declared a protocol, by which a test finds its file. Undefined for a
+ * changed copy.
  *
  * @internal
  */
@@ -544,7 +609,10 @@ export function declarationStack(protocol: Protocol): string | undefined {
   return declaredAt.get(protocol)?.stack;
 }
 
-/** Copies a record to an object without a prototype. In a plain object, a property named `valueOf` would seem to have an expectation, and a role named `constructor` a look. */
+/**
+ * Copies a record to an object without a prototype. In a plain object, a property named `valueOf`
+ * would seem to have an expectation, and a role named `constructor` a look.
+ */
 function ownRecord<Value extends object>(declared: Value | undefined): Value {
   return Object.assign(Object.create(null) as Value, declared);
 }

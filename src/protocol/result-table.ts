@@ -9,7 +9,10 @@ const resultWeight = 8;
 const valuesPerWeight = 4;
 /** If the cached results weigh more than this in total, they are dropped before the next search. */
 const keptWeightMax = 2_000_000;
-/** To detect an `invoke` that isn't repeatable, it is called twice for the first `againFirst` results, and then for one use in `againEvery`. */
+/**
+ * To detect an `invoke` that isn't repeatable, it is called twice for the first `againFirst`
+ * results, and then for one use in `againEvery`.
+ */
 const againFirst = 10_000;
 const againEvery = 16;
 
@@ -34,18 +37,24 @@ export interface CallResults<Call, Answer> {
 }
 
 /**
- * Numbers the states of a sequential object, and remembers the results of its calls. The order of keys and items counts,
- * because the object may read it.
+ * Numbers the states of a sequential object, and remembers the results of its calls. The order of
+ * keys and items counts, because the object may read it.
  *
- * Its methods throw a FaultlineError `FL202` if the object holds something that is not plain data, and `FL302` if it changes
- * what it is given or keeps a memory.
+ * Its methods throw a FaultlineError `FL202` if the object holds something that is not plain data,
+ * and `FL302` if it changes what it is given or keeps a memory.
  */
 export class ResultTable<State, Call, Answer> {
   /** The number of the initial state. */
   initial = 0;
-  /** The weight of the distinct results that the current search has used. It doesn't depend on earlier searches. */
+  /**
+   * The weight of the distinct results that the current search has used. It doesn't depend on
+   * earlier searches.
+   */
   weight = 0;
-  /** The long searches that have found no order, by a text of their history that contains the ids of its calls. */
+  /**
+   * The long searches that have found no order, by a text of their history that contains the ids of
+   * its calls.
+   */
   readonly failures = new Map<string, { readonly isRefuted: boolean; readonly work: number }>();
   readonly #object: SequentialObject<State, Call, Answer>;
   readonly #name: string;

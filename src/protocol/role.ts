@@ -1,6 +1,6 @@
 /**
- * Declares a role: a chart, the processes that run it, and what the environment can do to them. Most of this file is
- * types, which infer the options from the chart.
+ * Declares a role: a chart, the processes that run it, and what the environment can do to them.
+ * Most of this file is types, which infer the options from the chart.
  */
 import type {
   AnyActorLogic,
@@ -79,7 +79,10 @@ type StimuliOf<Chart extends AnyStateMachine, Type> =
   | ChosenStimuli<Chart, Fixed<Type>>
   | InferredFrom<Type>;
 
-/** A stimulus of a chart. In a list that is made outside the call of `role`, each `type` is any string, and a check rejects a type that the chart lacks. */
+/**
+ * A stimulus of a chart. In a list that is made outside the call of `role`, each `type` is any
+ * string, and a check rejects a type that the chart lacks.
+ */
 type Stimulus<Chart extends AnyStateMachine, Type> =
   | EventFromLogic<Chart>
   | BareType<EventFromLogic<Chart>>
@@ -87,7 +90,10 @@ type Stimulus<Chart extends AnyStateMachine, Type> =
 
 type WithAnyType<Event> = Event extends unknown ? Omit<Event, 'type'> & EventObject : never;
 
-/** No value has this type. In a union, it makes the events that `map` returns keep their literal `type`. */
+/**
+ * No value has this type. In a union, it makes the events that `map` returns keep their literal
+ * `type`.
+ */
 type KeepsLiterals = { readonly type: ''; readonly impossible: never };
 
 /** No value has this type. The compiler looks into it to infer the types of the stimuli. */
@@ -109,7 +115,10 @@ type BareType<Event extends EventObject> = Event extends unknown
     : never
   : never;
 
-/** Returns the processes that a timer waits for, given the waiting process, its context and the timer's name. */
+/**
+ * Returns the processes that a timer waits for, given the waiting process, its context and the
+ * timer's name.
+ */
 export type AwaitedBy<Context = Readonly<Record<string, unknown>>> = (
   waiting: ProcessInfo & { readonly context: Context; readonly timer: string },
 ) => readonly ProcessId[] | ReadonlySet<ProcessId>;
@@ -118,7 +127,9 @@ type AwaitsOf<Chart> = Chart extends AnyStateMachine
   ? Readonly<Record<string, AwaitedBy<ContextOf<Chart>>>>
   : never;
 
-/** Whether a message has no effect on a process with this context and in this state, now or later. */
+/**
+ * Whether a message has no effect on a process with this context and in this state, now or later.
+ */
 export type IsObsolete<
   Context = Readonly<Record<string, unknown>>,
   Message = { readonly type: string },
@@ -139,13 +150,16 @@ type MessageAmong<Event> = [Extract<Event, { readonly from: ProcessId }>] extend
   : Extract<Event, { readonly from: ProcessId }>;
 
 /**
- * What an actor that a chart invokes can answer. Each answer is a step of its own, at any moment while the
- * actor runs.
+ * What an actor that a chart invokes can answer. Each answer is a step of its own, at any moment
+ * while the actor runs.
  */
 export interface ActorAnswers<Output = unknown, Value = unknown> {
   /** The outputs with which a promise can resolve. An observable completes without one. */
   readonly done?: readonly Output[];
-  /** The errors with which a promise or an observable can fail. Without it, it only fails if `onError` is there. */
+  /**
+   * The errors with which a promise or an observable can fail. Without it, it only fails if
+   * `onError` is there.
+   */
   readonly error?: readonly unknown[];
   /** The values that an observable can emit. */
   readonly next?: readonly Value[];
@@ -201,8 +215,8 @@ export interface RoleOptions<
   Type extends string = never,
 > {
   /**
-   * How many processes play the role. They are named `role1`, `role2` and so on. Without a count there is one
-   * process, named like the role.
+   * How many processes play the role. They are named `role1`, `role2` and so on. Without a count
+   * there is one process, named like the role.
    */
   readonly count?: Count;
   /** The input of each process. If the role has durable data, the default is an empty object. */
@@ -214,65 +228,69 @@ export interface RoleOptions<
    */
   readonly durable?: readonly (keyof ContextFrom<Chart> & string)[];
   /**
-   * Events from the environment. A process can receive one whenever its chart has a transition for it. The type is enough
-   * for an event without other fields: `['begin']`.
+   * Events from the environment. A process can receive one whenever its chart has a transition for
+   * it. The type is enough for an event without other fields: `['begin']`.
    *
-   * A function returns the events that are possible in a local state, and must be pure like a guard:
-   * `({ context }) => context.free.map((seat) => ({ type: 'book', seat }))`.
+   * A function returns the events that are possible in a local state, and must be pure like a
+   * guard: `({ context }) => context.free.map((seat) => ({ type: 'book', seat }))`.
    */
   readonly stimuli?: StimuliOf<Chart, Type>;
   /**
-   * What the promises, observables and callbacks that the chart invokes can answer, by the name of the actor:
-   * `{ fetchUser: { done: [user, null], error: [notFound] } }`.
+   * What the promises, observables and callbacks that the chart invokes can answer, by the name of
+   * the actor: `{ fetchUser: { done: [user, null], error: [notFound] } }`.
    */
   readonly actors?: ActorsOf<Chart>;
   /**
-   * The processes that each timer waits for, by timer name, such as `prepareTimeout`. With `accurate` timeouts the
-   * timer fires only if none of them can answer any more. A timer that isn't listed can fire at any moment. A name that
-   * ends with `*` means all timers that begin like it.
+   * The processes that each timer waits for, by timer name, such as `prepareTimeout`. With
+   * `accurate` timeouts the timer fires only if none of them can answer any more. A timer that
+   * isn't listed can fire at any moment. A name that ends with `*` means all timers that begin like
+   * it.
    */
   readonly awaits?: AwaitsOf<Chart>;
   /**
-   * Whether these timers also fire while an awaited process is paused, as those do that wait for heartbeats. False by
-   * default: an accurate timer outlasts every pause.
+   * Whether these timers also fire while an awaited process is paused, as those do that wait for
+   * heartbeats. False by default: an accurate timer outlasts every pause.
    */
   readonly suspectsPaused?: boolean;
   /**
-   * For timers in both `failures` and `awaits`: the time between two heartbeats of a client, in milliseconds. By default, a
-   * third of the timer's delay. Only `timed` timeouts use it.
+   * For timers in both `failures` and `awaits`: the time between two heartbeats of a client, in
+   * milliseconds. By default, a third of the timer's delay. Only `timed` timeouts use it.
    */
   readonly heartbeatMs?: number | undefined;
   /**
-   * For timers in `awaits`: the tags of states in which an awaited process has moved on and won't answer, such as
-   * `{ voteTimeout: ['decided'] }`. After a fault that can mislead a running process, such as a loss, the timer also gives up on a
-   * process with such a tag, once no message between the two is in flight. Otherwise it would wait forever.
+   * For timers in `awaits`: the tags of states in which an awaited process has moved on and won't
+   * answer, such as `{ voteTimeout: ['decided'] }`. After a fault that can mislead a running
+   * process, such as a loss, the timer also gives up on a process with such a tag, once no message
+   * between the two is in flight. Otherwise it would wait forever.
    */
   readonly givesUpOn?: Readonly<Record<string, readonly string[]>>;
   /**
-   * The stimuli and timers that stand for something going wrong, such as `['expire']`. They can occur, but needn't: they
-   * aren't fair, and don't end a deadlock. A timer in `awaits` waits for heartbeats. It is an ordinary timer once its
-   * processes have crashed, or while they are cut off.
+   * The stimuli and timers that stand for something going wrong, such as `['expire']`. They can
+   * occur, but needn't: they aren't fair, and don't end a deadlock. A timer in `awaits` waits for
+   * heartbeats. It is an ordinary timer once its processes have crashed, or while they are cut off.
    */
   readonly failures?: readonly string[];
   /**
-   * The lists in the messages that the role sends whose items arrive in any order, as the name of a field for each type
-   * of message: `{ children: 'paths' }`. A check tries every order, so a list can have at most 8 items. In place of a name, a
-   * function of the message can return the name, or `undefined` if this message keeps its order.
+   * The lists in the messages that the role sends whose items arrive in any order, as the name of a
+   * field for each type of message: `{ children: 'paths' }`. A check tries every order, so a list
+   * can have at most 8 items. In place of a name, a function of the message can return the name, or
+   * `undefined` if this message keeps its order.
    */
   readonly anyOrder?: Readonly<Record<string, string | ((message: never) => string | undefined)>>;
   /**
-   * The fields of the role's messages that only serve the properties, such as `['sentBy']`. An implementation needn't
-   * send them: `adapt` leaves them out when it compares messages.
+   * The fields of the role's messages that only serve the properties, such as `['sentBy']`. An
+   * implementation needn't send them: `adapt` leaves them out when it compares messages.
    */
   readonly ghostFields?: readonly string[];
   /**
-   * Whether the processes are interchangeable: charts compare their names for equality only and never order
-   * them. Checks with `symmetry` rely on this, and fail if it is false.
+   * Whether the processes are interchangeable: charts compare their names for equality only and
+   * never order them. Checks with `symmetry` rely on this, and fail if it is false.
    */
   readonly symmetric?: boolean;
   /**
-   * Which messages no longer matter to a process: `(context, message) => message.ballot < context.promised`. A check drops
-   * them, which can leave far fewer states. It fails if one would change or send anything, now or later, also after a
+   * Which messages no longer matter to a process:
+   * `(context, message) => message.ballot < context.promised`. A check drops them, which can leave
+   * far fewer states. It fails if one would change or send anything, now or later, also after a
    * restart, or if a property reads messages of its type.
    */
   readonly obsolete?: ObsoleteOf<Chart> | undefined;
@@ -304,7 +322,10 @@ export interface Role<
   readonly obsolete?: IsObsolete | undefined;
   /** Present if the role is a ready-made server. */
   readonly server?: ServerTraits;
-  /** Whether a timer that starts anew gets heartbeats although its client has restarted, as in older traces. @internal */
+  /**
+   * Whether a timer that starts anew gets heartbeats although its client has restarted, as in older
+   * traces. @internal
+   */
   readonly revivesSessions?: boolean;
   /** The earlier rules for servers and sessions that a trace was made with. @internal */
   readonly rules?: ServerVersion;
@@ -386,7 +407,8 @@ const optionKeys: Keys<RoleOptions<never, undefined>> = {
  * Declares a role: a chart and the processes that run it.
  *
  * @param chart - A machine made by XState's `setup(…).createMachine(…)`.
- * @param options - Count, inputs, durable context keys, stimuli, awaited processes. See {@link RoleOptions}.
+ * @param options - Count, inputs, durable context keys, stimuli, awaited processes. See
+ *   {@link RoleOptions}.
  */
 export function role<
   Chart extends AnyStateMachine,
@@ -471,8 +493,8 @@ const asEvent = (given: { readonly type: string } | string) =>
   typeof given === 'string' ? { type: given } : given;
 
 /**
- * The names of the processes of a role with a count: `processIds('participant', 2)` returns `['participant1',
- * 'participant2']`.
+ * The names of the processes of a role with a count: `processIds('participant', 2)` returns
+ * `['participant1', 'participant2']`.
  *
  * @param count - The number of processes, 0 or more.
  */
@@ -481,7 +503,8 @@ export function processIds<Name extends string>(name: Name, count: number): `${N
 }
 
 /**
- * The part of a context that survives a crash. Keys with the value `undefined` are left out, as on a disk.
+ * The part of a context that survives a crash. Keys with the value `undefined` are left out, as on
+ * a disk.
  *
  * @internal
  */
@@ -494,14 +517,16 @@ export function durablePart(
 }
 
 /**
- * What is durable at a process whose disk was never written. Compare it by identity: a disk can also hold an empty record.
+ * What is durable at a process whose disk was never written. Compare it by identity: a disk can
+ * also hold an empty record.
  *
  * @internal
  */
 export const emptyDisk: Readonly<Record<string, unknown>> = Object.freeze({});
 
 /**
- * The input with which a process restarts: its own. A record also gets what was durable as `recovered`.
+ * The input with which a process restarts: its own. A record also gets what was durable as
+ * `recovered`.
  *
  * @internal
  */
@@ -518,15 +543,16 @@ function valueFor<Value>(given: Given<Value>, process: ProcessInfo): Value {
 }
 
 /**
- * The name of a process, such as `participant2`. You can compare and store it. Don't parse it or compute with
- * it.
+ * The name of a process, such as `participant2`. You can compare and store it. Don't parse it or
+ * compute with it.
  */
 export type ProcessId = string;
 
 /**
  * The event that a chart emits to send a message: the message plus `to`, the receiver.
  *
- * `from` is reserved for the sender. The compiler refuses a `from` that can't be a process, and a check refuses any other process.
+ * `from` is reserved for the sender. The compiler refuses a `from` that can't be a process, and a
+ * check refuses any other process.
  */
 export type Sent<Message extends { type: string }> = Message extends { readonly from: NoProcess }
   ? Omit<Message, 'from'> & { readonly to: ProcessId; readonly from: ReservedForTheSender }
@@ -544,8 +570,9 @@ export type Received<Message extends { type: string }> = Message extends unknown
 export const nonceType = 'faultline.nonce';
 
 /**
- * The first event after each start of a real process whose chart has a transition for it. Its value is random, so a
- * process that has lost its durable data can tell new answers from old ones. In a check, it is a stimulus like any other.
+ * The first event after each start of a real process whose chart has a transition for it. Its value
+ * is random, so a process that has lost its durable data can tell new answers from old ones. In a
+ * check, it is a stimulus like any other.
  */
 export interface NonceEvent {
   readonly type: typeof nonceType;

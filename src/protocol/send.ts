@@ -21,7 +21,9 @@ interface SendArguments<Context, Event> {
 type Expression<Context, Event, P, Value> =
   Value | ((args: SendArguments<Context, Event>, params: P) => Value);
 
-/** The message without its receiver. A chart that doesn't declare `emitted` can send any message. */
+/**
+ * The message without its receiver. A chart that doesn't declare `emitted` can send any message.
+ */
 type Body<Emitted> =
   | (Emitted extends { readonly to: ProcessId }
       ? Omit<Emitted, 'to'> | WithUndefined<Omit<Emitted, 'to'>>
@@ -29,8 +31,9 @@ type Body<Emitted> =
   | (EventObject extends Emitted ? AnyEventObject : never);
 
 /**
- * Allows `undefined` in an optional field whose type lacks it, such as `set` in a table's `Update`. If a function returns
- * one of two objects, TypeScript gives each object the keys of the other, as `undefined`.
+ * Allows `undefined` in an optional field whose type lacks it, such as `set` in a table's `Update`.
+ * If a function returns one of two objects, TypeScript gives each object the keys of the other, as
+ * `undefined`.
  */
 type WithUndefined<Message, Key extends keyof Message = keyof Message> = Key extends unknown
   ? undefined extends Message[Key]
@@ -123,7 +126,10 @@ export function broadcast<
   return action as never;
 }
 
-/** For each message whose receiver has replaced a field `to`, its value. Only a check refuses that, not a running process. */
+/**
+ * For each message whose receiver has replaced a field `to`, its value. Only a check refuses that,
+ * not a running process.
+ */
 const replacedFields = new WeakMap<object, unknown>();
 
 function withReceiver(message: EventObject, to: ProcessId): Sent<EventObject> {
@@ -166,7 +172,10 @@ export function withSender<Event extends EventObject>(event: Event, from: Proces
 
 const expressions = new WeakMap<object, readonly unknown[]>();
 
-/** The values and functions that the author has given to `send`, `reply` or `broadcast`. Undefined for other functions. */
+/**
+ * The values and functions that the author has given to `send`, `reply` or `broadcast`. Undefined
+ * for other functions.
+ */
 export function expressionsOf(code: object): readonly unknown[] | undefined {
   return expressions.get(code);
 }

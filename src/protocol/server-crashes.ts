@@ -1,9 +1,9 @@
 /**
  * What the crash of a ready-made server does to its connections: see ADR 39.
  *
- * While the server is down, each request and each reply in flight can be lost. A client library may hide that: it sends
- * an unanswered request again, and it registers its watches again. These requests can be lost too, so a search sees both
- * kinds of library.
+ * While the server is down, each request and each reply in flight can be lost. A client library may
+ * hide that: it sends an unanswered request again, and it registers its watches again. These
+ * requests can be lost too, so a search sees both kinds of library.
  */
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { strictPolicy, type ProcessPolicy } from './policy.ts';
@@ -15,21 +15,30 @@ export interface ConnectionTraits {
   /** The keys of the context that a crash empties, such as the watches. */
   readonly keys?: readonly string[];
   /**
-   * The requests that client libraries send after a crash in this context: first {@link restoreWatches}, and then a request
-   * that the server has not answered yet.
+   * The requests that client libraries send after a crash in this context: first
+   * {@link restoreWatches}, and then a request that the server has not answered yet.
    */
   readonly resends?: (context: never) => readonly Resend[];
   /** Whether client libraries send a request again that has got no reply. */
   readonly repeatsRequests: boolean;
   /** Adds the transition for {@link restoreWatches} to the chart. */
   readonly withRestoring?: (chart: AnyStateMachine) => AnyStateMachine;
-  /** Whether a library may restore its watches only after it has sent the requests that have waited for the server. */
+  /**
+   * Whether a library may restore its watches only after it has sent the requests that have waited
+   * for the server.
+   */
   readonly mayRestoreLate?: boolean;
-  /** Whether a request sets a watch and gets a reply. A library doesn't both restore that watch and send the request again. */
+  /**
+   * Whether a request sets a watch and gets a reply. A library doesn't both restore that watch and
+   * send the request again.
+   */
   readonly setsWatch?: (request: never) => boolean;
   /** The types of the events of watches. A library that restores its watches misses none. */
   readonly watchEvents?: readonly string[];
-  /** The types of the messages that report an expiry. A crash loses none, because the next heartbeat would bring it again. */
+  /**
+   * The types of the messages that report an expiry. A crash loses none, because the next heartbeat
+   * would bring it again.
+   */
   readonly expiryEvents?: readonly string[];
 }
 
@@ -42,10 +51,16 @@ export type Resend = EventObject & { readonly from: ProcessId };
 /** The type of the request in which a client library registers all its watches again. */
 export const restoreWatches = 'restoreWatches';
 
-/** The field in which a reply holds its request, if the server can crash. Labels and texts leave it out. */
+/**
+ * The field in which a reply holds its request, if the server can crash. Labels and texts leave it
+ * out.
+ */
 export const requestField = '$request';
 
-/** What a client library does about a message that a crash has lost: nothing, or it sends the request again. */
+/**
+ * What a client library does about a message that a crash has lost: nothing, or it sends the
+ * request again.
+ */
 export type CrashLoss = 'lost' | 'resent';
 
 /** The role of a server that can crash. */
@@ -66,7 +81,10 @@ export function withEndingConnections(role: Role, connection: ConnectionTraits):
   };
 }
 
-/** Makes the function that adds its request to each reply. Only Redis answers in a later step, for a blocked pop. */
+/**
+ * Makes the function that adds its request to each reply. Only Redis answers in a later step, for a
+ * blocked pop.
+ */
 function addingRequests(connection: ConnectionTraits): NonNullable<ProcessPolicy['asSent']> {
   const { watchEvents = [], expiryEvents = [], resends } = connection;
   return (event, cause, context) => {
@@ -81,7 +99,9 @@ function addingRequests(connection: ConnectionTraits): NonNullable<ProcessPolicy
   };
 }
 
-/** The request that a message answers. Undefined unless it is the reply of a server that can crash. */
+/**
+ * The request that a message answers. Undefined unless it is the reply of a server that can crash.
+ */
 export function requestOf(message: EventObject): EventObject | undefined {
   return (message as { readonly [requestField]?: EventObject })[requestField];
 }
@@ -91,13 +111,16 @@ export interface LostReply {
   /** The index of the message in the queue. */
   readonly at: number;
   readonly loss: CrashLoss;
-  /** Whether the client's {@link restoreWatches} has to be lost first, as it has for the event of a watch. */
+  /**
+   * Whether the client's {@link restoreWatches} has to be lost first, as it has for the event of a
+   * watch.
+   */
   readonly endsWatches: boolean;
 }
 
 /**
- * The losses that are possible in a queue from a crashed server. A connection loses its last messages, so a search takes
- * them from the end, one by one.
+ * The losses that are possible in a queue from a crashed server. A connection loses its last
+ * messages, so a search takes them from the end, one by one.
  *
  * @param mayResend - Whether the client is up, and the server can restart.
  */
@@ -120,8 +143,8 @@ export function lostReplies(
 }
 
 /**
- * The losses that are possible for a request to a crashed server, given its index in the queue. Only {@link restoreWatches}
- * can be `resent`, and then goes to the end of the queue.
+ * The losses that are possible for a request to a crashed server, given its index in the queue.
+ * Only {@link restoreWatches} can be `resent`, and then goes to the end of the queue.
  */
 export function requestLosses(
   { mayRestoreLate }: ConnectionTraits,
@@ -129,12 +152,16 @@ export function requestLosses(
   at: number,
 ): readonly CrashLoss[] {
   const isRestore = queue[at]!.type === restoreWatches;
-  // If the queue has a `connectionClosed`, the request can't move behind it, where the watches would belong to the restarted client.
+  // If the queue has a `connectionClosed`, the request can't move behind it, where the watches
+  // would belong to the restarted client.
   const mayWait = at < queue.length - 1 && queue.every(({ type }) => type !== 'connectionClosed');
   return mayRestoreLate === true && isRestore && mayWait ? ['lost', 'resent'] : ['lost'];
 }
 
-/** The index in a client's queue at which a resent request goes: ahead of all others, except {@link restoreWatches}. */
+/**
+ * The index in a client's queue at which a resent request goes: ahead of all others, except
+ * {@link restoreWatches}.
+ */
 export function resendIndex([head]: readonly EventObject[]): number {
   return head?.type === restoreWatches ? 1 : 0;
 }
@@ -148,7 +175,10 @@ export function withChangedRoles(protocol: Protocol, change: (role: Role) => Rol
   return { ...protocol, rolesFor };
 }
 
-/** A role without the rules that follow messages through a crash. `faultline run` and its logs have none of them. */
+/**
+ * A role without the rules that follow messages through a crash. `faultline run` and its logs have
+ * none of them.
+ */
 export function withoutConnections(role: Role): Role {
   const { server } = role;
   return {

@@ -1,6 +1,6 @@
 /**
- * The rules for ready-made servers, such as etcd: which requests they accept, and how their connections order messages
- * and close.
+ * The rules for ready-made servers, such as etcd: which requests they accept, and how their
+ * connections order messages and close.
  */
 import type { EventObject, MachineContext, StateMachine } from 'xstate';
 import { withTimeTexts } from './clock-time.ts';
@@ -11,57 +11,93 @@ import type { Envelope, ProcessId, Role } from './role.ts';
 import { restoreWatches, type ConnectionTraits } from './server-crashes.ts';
 import { requireShape, shape, type Shape } from './shape.ts';
 
-/** What sets a ready-made server, such as etcd, apart from other roles. Its functions get events of its own types. */
+/**
+ * What sets a ready-made server, such as etcd, apart from other roles. Its functions get events of
+ * its own types.
+ */
 export interface ServerTraits {
-  /** A list in the context that only grows. The zone search keeps only its last items, and the chart calls `readForgotten` to read an older item. */
+  /**
+   * A list in the context that only grows. The zone search keeps only its last items, and the chart
+   * calls `readForgotten` to read an older item.
+   */
   readonly history?: {
     readonly path: readonly [string, string];
     readonly readForgotten: () => unknown;
   };
-  /** Whether the messages between the server and each other process keep their order, whatever the network does. */
+  /**
+   * Whether the messages between the server and each other process keep their order, whatever the
+   * network does.
+   */
   readonly isOrdered: boolean;
   /**
-   * Groups of types of messages that the server sends on a stream of their own, such as watch events. A stream keeps
-   * its order, but is not ordered relative to other streams. All other types share one stream.
+   * Groups of types of messages that the server sends on a stream of their own, such as watch
+   * events. A stream keeps its order, but is not ordered relative to other streams. All other types
+   * share one stream.
    */
   readonly streams?: readonly (readonly string[])[];
   /**
-   * Whether a request or a reply can arrive before an earlier one of its stream, as concurrent calls can. By default, it
-   * can't.
+   * Whether a request or a reply can arrive before an earlier one of its stream, as concurrent
+   * calls can. By default, it can't.
    */
   readonly overtakes?: ((later: never, earlier: never) => boolean) | undefined;
   /**
-   * Changes the role if processes can restart: its chart then handles `connectionClosed`. Without this, a restarted
-   * client continues its earlier connection.
+   * Changes the role if processes can restart: its chart then handles `connectionClosed`. Without
+   * this, a restarted client continues its earlier connection.
    */
   readonly withRestarts?: ((role: Role) => Pick<Partial<Role>, 'chart' | 'durable'>) | undefined;
-  /** Which requests of a client's earlier life can run after its new ones. In a model, only a server whose clients can restart has this field. */
+  /**
+   * Which requests of a client's earlier life can run after its new ones. In a model, only a server
+   * whose clients can restart has this field.
+   */
   readonly lateRequests?: LateRequestTraits | undefined;
-  /** Changes the role if the server can crash and restart, so that it loses what isn't on its disk. */
+  /**
+   * Changes the role if the server can crash and restart, so that it loses what isn't on its disk.
+   */
   readonly withCrashes?: ((role: never) => Partial<Role>) | undefined;
-  /** Changes the role so that its replicas can lag. Older traces, `faultline run` and its logs have no lag. */
+  /**
+   * Changes the role so that its replicas can lag. Older traces, `faultline run` and its logs have
+   * no lag.
+   */
   readonly withLag?: ((role: Role) => Partial<Role>) | undefined;
-  /** Whether timers that the user doesn't know of end a failure, such as a failover. They fire under any fairness. */
+  /**
+   * Whether timers that the user doesn't know of end a failure, such as a failover. They fire under
+   * any fairness.
+   */
   readonly recoversByTimers?: boolean;
-  /** What a crash of the server does to its connections. In a model, only a server that can crash has this field. */
+  /**
+   * What a crash of the server does to its connections. In a model, only a server that can crash
+   * has this field.
+   */
   readonly connection?: ConnectionTraits | undefined;
-  /** Whether the timer with this ID ends a lifetime that each request tests, so that no request sees an overdue key. */
+  /**
+   * Whether the timer with this ID ends a lifetime that each request tests, so that no request sees
+   * an overdue key.
+   */
   readonly expiresOnRequest?: ((timer: string) => boolean) | undefined;
   /** The ID of the timer of a session that a request renews, as a heartbeat would. */
   readonly renewedBy?: (request: never) => string;
-  /** Whether the server stores when its timers are due, so that they keep running while it is down. */
+  /**
+   * Whether the server stores when its timers are due, so that they keep running while it is down.
+   */
   readonly storesTimers?: boolean;
   /** Whether the server can reply before it has written, as earlier versions did. */
   readonly repliesEarly?: boolean;
-  /** The requests that it implements, by type, each without `type`, `from` and `to`. Sending any other is an error. */
+  /**
+   * The requests that it implements, by type, each without `type`, `from` and `to`. Sending any
+   * other is an error.
+   */
   readonly requests: Readonly<Record<string, Shape>>;
   /**
    * How a request or a reply reads in a trace: `put waiters/client1`. Undefined shows its fields.
    *
-   * @param replies - For a request that is being executed, the messages that the step sends back. Otherwise empty.
+   * @param replies - For a request that is being executed, the messages that the step sends back.
+   *   Otherwise empty.
    */
   readonly messageText?: (message: never, replies: readonly never[]) => string | undefined;
-  /** How the change of a context key reads in a trace. An empty list hides the change, and undefined shows its data. */
+  /**
+   * How the change of a context key reads in a trace. An empty list hides the change, and undefined
+   * shows its data.
+   */
   readonly changeTexts?: (
     key: string,
     before: never,
@@ -71,20 +107,32 @@ export interface ServerTraits {
   readonly hidesState?: boolean;
   /** How its timers and stimuli read, unless the protocol has its own `sentences` for them. */
   readonly sentences?: Readonly<Record<string, (step: never) => string>>;
-  /** The options as the user has written them, so that a refusal of symmetry can name one. By default, the fields of its input. */
+  /**
+   * The options as the user has written them, so that a refusal of symmetry can name one. By
+   * default, the fields of its input.
+   */
   readonly options?: object;
-  /** The options that rule out symmetry if they name a symmetric process, even if they name all of them. */
+  /**
+   * The options that rule out symmetry if they name a symmetric process, even if they name all of
+   * them.
+   */
   readonly asymmetricOptions?: Readonly<Record<string, Asymmetry>>;
   /** The reason why a request can rule out symmetry, by its type. */
   readonly asymmetricRequests?: Readonly<Record<string, Asymmetry>>;
   /**
-   * How the role differed in earlier versions of Faultline, so that their traces and links still replay. Leave a version
-   * out if the user's options choose a behavior that it didn't offer.
+   * How the role differed in earlier versions of Faultline, so that their traces and links still
+   * replay. Leave a version out if the user's options choose a behavior that it didn't offer.
    */
   readonly earlier?: Readonly<Partial<Record<ServerVersion, Partial<Role>>>>;
-  /** Removes the transitions that were added to the chart after the version `beforeLag`. A link stores indices of enabled steps, so it needs the same steps. */
+  /**
+   * Removes the transitions that were added to the chart after the version `beforeLag`. A link
+   * stores indices of enabled steps, so it needs the same steps.
+   */
   readonly chartBeforeLag?: (chart: never) => Role['chart'];
-  /** Changes the chart back to the one that all `earlier` versions build on. It keeps the user's changes. */
+  /**
+   * Changes the chart back to the one that all `earlier` versions build on. It keeps the user's
+   * changes.
+   */
   readonly earlierChart?: (chart: never) => Role['chart'];
 }
 
@@ -106,13 +154,19 @@ export type ServerVersion =
   | 'beforeRestoredWatches'
   | 'beforeConnections';
 
-/** Why symmetric processes are not interchangeable, and what to write instead. Both are parts of an error, without a period. */
+/**
+ * Why symmetric processes are not interchangeable, and what to write instead. Both are parts of an
+ * error, without a period.
+ */
 export interface Asymmetry {
   readonly because: string;
   readonly fix: string;
 }
 
-/** The type of a server's chart, with the context and the emitted events that properties see for the user's data. */
+/**
+ * The type of a server's chart, with the context and the emitted events that properties see for the
+ * user's data.
+ */
 export type ServerChart<
   Chart,
   Context extends MachineContext,
@@ -193,8 +247,9 @@ export function isConnection(model: Wiring, { from, to }: Ends): boolean {
 }
 
 /**
- * The last message on the connection of a client that has restarted. Until it arrives, the server is still talking to
- * the earlier connection, so its messages to that client are lost. No fault affects this message.
+ * The last message on the connection of a client that has restarted. Until it arrives, the server
+ * is still talking to the earlier connection, so its messages to that client are lost. No fault
+ * affects this message.
  */
 export const connectionClosed = { type: 'connectionClosed' } as const;
 
@@ -209,14 +264,17 @@ export function noticesRestarts(server: ServerTraits | undefined): boolean {
   return server?.isOrdered === true && server.withRestarts !== undefined;
 }
 
-/** Whether a message is {@link connectionClosed}. Other roles may use its type for their own messages. */
+/**
+ * Whether a message is {@link connectionClosed}. Other roles may use its type for their own
+ * messages.
+ */
 export function closesConnection(model: Wiring, { type, to }: Omit<Envelope, 'from'>): boolean {
   return type === connectionClosed.type && noticesRestarts(serverTraits(model, to));
 }
 
 /**
- * The network between two processes. A connection is a fifo network of its own. It shares only the budgets for loss and
- * duplication with the protocol's network.
+ * The network between two processes. A connection is a fifo network of its own. It shares only the
+ * budgets for loss and duplication with the protocol's network.
  */
 export function networkBetween(model: Wiring, ends: Ends): Network {
   if (!isConnection(model, ends)) return model.network;
@@ -224,7 +282,10 @@ export function networkBetween(model: Wiring, ends: Ends): Network {
   return { order: 'fifo', ...(loss && { loss }), ...(duplication && { duplication }) };
 }
 
-/** Whether the duplicate of a message to `process` is delivered at once. A set can't hold a message twice. */
+/**
+ * Whether the duplicate of a message to `process` is delivered at once. A set can't hold a message
+ * twice.
+ */
 export function deliversDuplicate(
   model: Wiring,
   { from, process }: { readonly from: ProcessId; readonly process: ProcessId },
@@ -238,7 +299,10 @@ export function queueCount(model: Wiring, ends: Ends): number {
   return 1 + streamsFrom(model, ends.from).length;
 }
 
-/** The index of a message's queue among those from its sender to its receiver. Undefined if it is unordered. */
+/**
+ * The index of a message's queue among those from its sender to its receiver. Undefined if it is
+ * unordered.
+ */
 export function queueIndex(model: Wiring, message: Envelope): number | undefined {
   if (networkBetween(model, message).order !== 'fifo') return undefined;
   return 1 + streamsFrom(model, message.from).findIndex((types) => types.includes(message.type));
@@ -290,8 +354,8 @@ export function requireRequest(model: Wiring, { from, to, ...request }: Envelope
 }
 
 /**
- * Checks the lifetimes of a server's keys, leases or sessions. The user hasn't written its timers, and a finer tick would
- * check another lifetime than they mean.
+ * Checks the lifetimes of a server's keys, leases or sessions. The user hasn't written its timers,
+ * and a finer tick would check another lifetime than they mean.
  *
  * @throws FaultlineError `FL213` for one that is no whole number of ticks.
  */
@@ -309,7 +373,10 @@ export function requireLifetimes(
   );
 }
 
-/** A message to or from a ready-made server as a command: `put waiters/client1`. Undefined for other messages. */
+/**
+ * A message to or from a ready-made server as a command: `put waiters/client1`. Undefined for other
+ * messages.
+ */
 export function commandText(
   model: Wiring,
   message: Envelope,

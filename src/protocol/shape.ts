@@ -2,7 +2,10 @@ import { FaultlineError } from '../base/errors.ts';
 import { nearest } from './nearest.ts';
 import { isRecord } from './records.ts';
 
-/** The values that a setting, a look or a request to a ready-made server accepts. Types aren't checked when a spec is loaded. */
+/**
+ * The values that a setting, a look or a request to a ready-made server accepts. Types aren't
+ * checked when a spec is loaded.
+ */
 export interface Shape {
   /** What to write, in words that follow "write": `a whole number from 1`. */
   readonly says: string;
@@ -65,7 +68,10 @@ function where(says: string, fits: (value: unknown) => boolean): Shape {
   };
 }
 
-/** The values of any of these shapes. A mistake inside a record or a list wins over a value of another kind. */
+/**
+ * The values of any of these shapes. A mistake inside a record or a list wins over a value of
+ * another kind.
+ */
 function either(...shapes: readonly Shape[]): Shape {
   const says = shapes.map((one) => one.says).join(', or ');
   const mistakeIn: Shape['mistakeIn'] = (value, path) => {
@@ -90,7 +96,8 @@ function list(item: Shape): Shape {
 /**
  * A record with these fields and no others. A field that is `undefined` counts as left out.
  *
- * @param hints - The fixes for well-known fields of the real server that the record lacks. Each gets the field's value.
+ * @param hints - The fixes for well-known fields of the real server that the record lacks. Each
+ *   gets the field's value.
  */
 function record(
   fields: Readonly<Record<string, Shape>>,
@@ -121,7 +128,10 @@ function record(
   return { says, mistakeIn };
 }
 
-/** Suggests a similar name only if renaming works: the record lacks that field, and the value is of its kind. */
+/**
+ * Suggests a similar name only if renaming works: the record lacks that field, and the value is of
+ * its kind.
+ */
 function fixForUnknownField(
   stranger: string,
   value: Readonly<Record<string, unknown>>,
@@ -170,7 +180,9 @@ function tagged(tag: string, variants: Readonly<Record<string, Shape>>): Shape {
   return { says, mistakeIn };
 }
 
-/** A shape with a rule that involves several fields. The rule only sees values that have the shape. */
+/**
+ * A shape with a rule that involves several fields. The rule only sees values that have the shape.
+ */
 function refined(inner: Shape, rule: (value: never, path: string) => Mistake | undefined): Shape {
   return {
     ...inner,
@@ -206,5 +218,8 @@ export function literalText(value: unknown): string {
   return Array.isArray(value) ? 'a list' : 'a record';
 }
 
-/** The maximum length of a value that an error quotes. For a longer value, the error only names its kind. */
+/**
+ * The maximum length of a value that an error quotes. For a longer value, the error only names its
+ * kind.
+ */
 const literalLengthMax = 200;

@@ -6,8 +6,9 @@ import { tagsUnder } from './monitor.ts';
 import type { Role, RoleRecord } from './role.ts';
 
 /**
- * The tags of an awaited process by which an accurate timer knows that no answer will come. They count once one of the
- * {@link misleadingFaults} has occurred: before that, a missing answer is a bug.
+ * The tags of an awaited process by which an accurate timer knows that no answer will come. They
+ * count once one of the {@link misleadingFaults} has occurred: before that, a missing answer is a
+ * bug.
  *
  * @param timer - Its key in `awaits`.
  */
@@ -18,7 +19,10 @@ export function silentTags(
   return Object.hasOwn(givesUpOn, timer) ? givesUpOn[timer]! : [];
 }
 
-/** The faults of a model after which a process can move on while another still waits for it. A crash or a permanent cut can't cause that. */
+/**
+ * The faults of a model after which a process can move on while another still waits for it. A crash
+ * or a permanent cut can't cause that.
+ */
 export function misleadingFaults(model: FaultModel): readonly FaultKind[] {
   const { heal, shapes = [] } = model.faults.partition ?? {};
   const kinds: FaultKind[] = ['drop', 'amnesia', 'pause'];
@@ -28,9 +32,11 @@ export function misleadingFaults(model: FaultModel): readonly FaultKind[] {
 }
 
 /**
- * Checks the option `givesUpOn` of each role. With a misspelled name, a timer would silently fire less often.
+ * Checks the option `givesUpOn` of each role. With a misspelled name, a timer would silently fire
+ * less often.
  *
- * @throws FaultlineError `FL106` for a tag that no chart has, `FL108` for a timer that isn't in `awaits`.
+ * @throws FaultlineError `FL106` for a tag that no chart has, `FL108` for a timer that isn't in
+ *   `awaits`.
  */
 export function validateSilentTags(roles: RoleRecord): void {
   for (const [name, { givesUpOn, awaits }] of Object.entries(roles)) {

@@ -1,6 +1,7 @@
 /**
- * The objects in stimuli. Tables and traces know a stimulus by its data, its *name*. But the chart gets the objects that the
- * role has put into the event, if they are constants or parts of the context.
+ * The objects in stimuli. Tables and traces know a stimulus by its data, its *name*. But the chart
+ * gets the objects that the role has put into the event, if they are constants or parts of the
+ * context.
  */
 import type { EventObject } from 'xstate';
 import { areSameItems, isAlike } from './plain-data.ts';
@@ -10,7 +11,10 @@ import { isPlain, membersOf, objectsIn } from './values/object-kinds.ts';
 import { isObject } from './records.ts';
 import { noteConstants, noteOf } from './values/notes.ts';
 
-/** The field that distinguishes stimuli with equal data but different objects: 2 for the second, and so on. No chart receives it. */
+/**
+ * The field that distinguishes stimuli with equal data but different objects: 2 for the second, and
+ * so on. No chart receives it.
+ */
 const twinKey = '#twin';
 
 /** A stimulus with its name. */
@@ -22,19 +26,31 @@ export interface NamedStimulus {
   readonly twinOf?: NamedStimulus;
 }
 
-/** The stimuli of one state, with a lookup from their names, which are their data, to the original events. */
+/**
+ * The stimuli of one state, with a lookup from their names, which are their data, to the original
+ * events.
+ */
 export class NamedStimuli {
   readonly all: readonly NamedStimulus[];
-  /** The stimuli by a hash of their data. Undefined if no event has an object whose identity a copy would lose. */
+  /**
+   * The stimuli by a hash of their data. Undefined if no event has an object whose identity a copy
+   * would lose.
+   */
   #byHash: Map<number, NamedStimulus[]> | undefined;
 
-  /** @param areLive - Whether any object may be a part of the context. Otherwise, only objects with a `ValueNote` keep their identity. */
+  /**
+   * @param areLive - Whether any object may be a part of the context. Otherwise, only objects with
+   *   a `ValueNote` keep their identity.
+   */
   constructor(events: readonly EventObject[], areLive = false) {
     const isKept = areLive || events.some(hasKnownObject);
     this.all = isKept ? events.map((event) => this.#add(event)) : events.map(namedByItself);
   }
 
-  /** The original event for a stimulus's name. Undefined if there is none, or if a copy of the name is equivalent. */
+  /**
+   * The original event for a stimulus's name. Undefined if there is none, or if a copy of the name
+   * is equivalent.
+   */
   eventOf(name: EventObject): EventObject | undefined {
     if (this.#byHash === undefined) return undefined;
     if (!(twinKey in name)) return this.#equalTo(name)[0]?.event;
@@ -67,7 +83,10 @@ export class NamedStimuli {
 
 const namedByItself = (event: EventObject): NamedStimulus => ({ event, name: event });
 
-/** Whether a value contains an object that belongs to a state or is a constant. Only such objects have a `ValueNote`. */
+/**
+ * Whether a value contains an object that belongs to a state or is a constant. Only such objects
+ * have a `ValueNote`.
+ */
 function hasKnownObject(value: unknown): boolean {
   if (!isObject(value)) return false;
   if (noteOf(value) !== undefined) return true;
@@ -76,7 +95,10 @@ function hasKnownObject(value: unknown): boolean {
   return false;
 }
 
-/** The outermost objects in a value that have notes, with `undefined` in the place of each other object. */
+/**
+ * The outermost objects in a value that have notes, with `undefined` in the place of each other
+ * object.
+ */
 function knownObjectsIn(value: unknown): readonly unknown[] {
   if (!isObject(value)) return [];
   return noteOf(value) === undefined
@@ -98,7 +120,10 @@ function hashOf(value: unknown): number {
   return hash;
 }
 
-/** Finds the constants in two lists of the same stimuli. They belong to the user, who may change them after a check. */
+/**
+ * Finds the constants in two lists of the same stimuli. They belong to the user, who may change
+ * them after a check.
+ */
 export function noteStimulusConstants(
   one: readonly EventObject[],
   other: readonly EventObject[],
@@ -138,18 +163,27 @@ export function declaredNames(
   return Object.freeze(names);
 }
 
-/** The event that a role lists, given one of {@link declaredNames}. Undefined if a copy of the name is as good. */
+/**
+ * The event that a role lists, given one of {@link declaredNames}. Undefined if a copy of the name
+ * is as good.
+ */
 export function declaredEvent(name: EventObject): EventObject | undefined {
   return originals.get(name);
 }
 
-/** Tracks the constant objects that a chart has received in stimuli. They aren't frozen, so a write is only detected by comparing them with a copy. */
+/**
+ * Tracks the constant objects that a chart has received in stimuli. They aren't frozen, so a write
+ * is only detected by comparing them with a copy.
+ */
 export class LentObjects {
   readonly #loans = new Map<object, Loan>();
   /** The objects that a chart has received since the last comparison. */
   readonly #recent: Loan[] = [];
 
-  /** Whether an object is an unfrozen constant of a stimulus. If so, records that a chart receives it. */
+  /**
+   * Whether an object is an unfrozen constant of a stimulus. If so, records that a chart receives
+   * it.
+   */
   lends(object: object): boolean {
     let loan = this.#loans.get(object);
     if (loan === undefined) {
@@ -161,7 +195,9 @@ export class LentObjects {
     return true;
   }
 
-  /** Whether any tracked object has changed: among those received since the last call, or among all. */
+  /**
+   * Whether any tracked object has changed: among those received since the last call, or among all.
+   */
   hasChanged(among: 'recent' | 'all'): boolean {
     let isSame = among === 'recent' || [...this.#loans.values()].every(isUnchanged);
     for (let loan; (loan = this.#recent.pop());) isSame &&= isUnchanged(loan);
@@ -176,7 +212,10 @@ interface Loan {
   readonly keys: readonly string[] | undefined;
 }
 
-/** Whether a tracked object still equals its copy. This runs after each step on a listed stimulus, so it allocates nothing for a record. */
+/**
+ * Whether a tracked object still equals its copy. This runs after each step on a listed stimulus,
+ * so it allocates nothing for a record.
+ */
 function isUnchanged({ object, copy, keys }: Loan): boolean {
   if (keys === undefined || Array.isArray(object)) return isAlike(object, copy);
   let at = 0;

@@ -1,6 +1,7 @@
 /**
- * Finds and changes the times in a model's data. A time is recognized by its value, because no other number of a model is
- * near {@link startTime}. It may be in milliseconds or seconds, as a number or as digits, or it may be a `Date` or ISO text.
+ * Finds and changes the times in a model's data. A time is recognized by its value, because no
+ * other number of a model is near {@link startTime}. It may be in milliseconds or seconds, as a
+ * number or as digits, or it may be a `Date` or ISO text.
  */
 import { startTime } from './clock-time.ts';
 import { compareTexts } from './plain-data.ts';
@@ -74,7 +75,10 @@ export function compareTimes(one: unknown, other: unknown): number {
   return mine!.map(({ time }, at) => time - theirs![at]!.time).find((ms) => ms !== 0) ?? 0;
 }
 
-/** Makes a function that copies data with other times. Each keeps its format, and parts without a change stay the same objects. */
+/**
+ * Makes a function that copies data with other times. Each keeps its format, and parts without a
+ * change stay the same objects.
+ */
 export function retiming(retime: Retime): <Data>(data: Data) => Data {
   return replacing((value, time) => {
     const other = retime(time);

@@ -1,10 +1,14 @@
-/** Lets a protocol declare a well-known counterexample, which a check shows in place of a shortest one. */
+/**
+ * Lets a protocol declare a well-known counterexample, which a check shows in place of a shortest
+ * one.
+ */
 import { FaultlineError, requireKeys, requireKind, type Keys } from '../base/errors.ts';
 import { didYouMean } from './nearest.ts';
 
 /**
- * A well-known counterexample, told in a few scenes. A check shows it only if a replay of its steps violates its
- * property. For a mutation, that replay spares the check a long search. Otherwise, the search must find a violation, too.
+ * A well-known counterexample, told in a few scenes. A check shows it only if a replay of its steps
+ * violates its property. For a mutation, that replay spares the check a long search. Otherwise, the
+ * search must find a violation, too.
  *
  * @example
  * const blocked = {
@@ -32,9 +36,14 @@ export interface TextbookRun {
 interface TextbookScene {
   /** What happens, in a short sentence. */
   readonly says: string;
-  /** The labels of the steps, in which `*` stands for any text: `deliver vote* server2 → server1`. */
+  /**
+   * The labels of the steps, in which `*` stands for any text: `deliver vote* server2 → server1`.
+   */
   readonly steps: readonly string[];
-  /** Whether the run repeats forever from this scene on, as the counterexample to a liveness property does. */
+  /**
+   * Whether the run repeats forever from this scene on, as the counterexample to a liveness
+   * property does.
+   */
   readonly repeats?: boolean;
 }
 
@@ -45,7 +54,8 @@ const sceneKeys: Keys<TextbookScene> = { says: true, steps: true, repeats: true 
  * Checks what a protocol declares as its textbook runs.
  *
  * @param known - The names of its properties and mutations.
- * @throws FaultlineError `FL108` for an unknown key or a value of the wrong kind, `FL105` for an unknown name.
+ * @throws FaultlineError `FL108` for an unknown key or a value of the wrong kind, `FL105` for an
+ *   unknown name.
  */
 export function checkedTextbookRuns(
   runs: readonly TextbookRun[],

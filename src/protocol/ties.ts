@@ -1,4 +1,7 @@
-/** The items that tie in a sorted reply of a ready-made server. They arrive in any order, and a limit can cut off any of them. */
+/**
+ * The items that tie in a sorted reply of a ready-made server. They arrive in any order, and a
+ * limit can cut off any of them.
+ */
 import type { EventObject } from 'xstate';
 
 /** The field in which a reply holds its ties. Labels and texts leave it out. */

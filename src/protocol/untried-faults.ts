@@ -2,7 +2,10 @@
 import { allFaultKinds, budgetOf, faultKinds, limitOf, type FaultKind } from './faults.ts';
 import type { Model } from './model.ts';
 
-/** The kinds of faults and delays that a model leaves out, such as `crashes`. A single machine has none to try. */
+/**
+ * The kinds of faults and delays that a model leaves out, such as `crashes`. A single machine has
+ * none to try.
+ */
 export function untriedIn(model: Model): readonly string[] {
   if (model.protocol.machine !== undefined) return [];
   const { time, faults } = model;

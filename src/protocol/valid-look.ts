@@ -1,6 +1,6 @@
 /**
- * Validates the looks that a spec computes for its pictures. A wrong field is left out and reported, so that the rest
- * can still be drawn.
+ * Validates the looks that a spec computes for its pictures. A wrong field is left out and
+ * reported, so that the rest can still be drawn.
  */
 import { memoize } from '../base/maps.ts';
 import { FaultlineError } from '../base/errors.ts';
@@ -18,8 +18,8 @@ import type { ProcessId } from './role.ts';
 import { shape, type Shape } from './shape.ts';
 
 /**
- * Returns what can be drawn of a look, and `FL108` errors for the rest. Looks are computed from states, often in files
- * without types, so this is only known when a picture is drawn.
+ * Returns what can be drawn of a look, and `FL108` errors for the rest. Looks are computed from
+ * states, often in files without types, so this is only known when a picture is drawn.
  *
  * @param where - Whose look it is, as the subject of a sentence.
  * @param ids - The processes that the look may name.
@@ -82,7 +82,10 @@ export function fillOf({ fill, icon }: ProcessLook): ProcessLook['fill'] {
   return fill ?? lookFills.find((one) => one === icon);
 }
 
-/** The `FL108` errors for the looks and sentences that are never used: those of no role, and sentences that are no functions. */
+/**
+ * The `FL108` errors for the looks and sentences that are never used: those of no role, and
+ * sentences that are no functions.
+ */
 export const unusedDeclarations = memoize((model: Model): readonly FaultlineError[] => [
   ...unknownRoles(model),
   ...nonFunctions(model),
@@ -128,8 +131,8 @@ function errorsOf(where: string, value: unknown, expected: Shape): readonly Faul
 }
 
 /**
- * The cached shapes for each list of processes. The looks of every step of a run are checked, and all steps have the
- * same processes.
+ * The cached shapes for each list of processes. The looks of every step of a run are checked, and
+ * all steps have the same processes.
  */
 const knownShapes = new Map<string, ReturnType<typeof makeShapes>>();
 
@@ -196,7 +199,10 @@ function fieldsOf(required: Record<string, Shape>, optional: Record<string, Shap
   return shape.record({ ...required, ...Object.fromEntries(others) });
 }
 
-/** One of two shapes, chosen by a test of the value. So a mistake is reported against the shape that the user meant. */
+/**
+ * One of two shapes, chosen by a test of the value. So a mistake is reported against the shape that
+ * the user meant.
+ */
 function chosen(isFirst: (value: unknown) => boolean, first: Shape, second: Shape): Shape {
   return {
     ...second,

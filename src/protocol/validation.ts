@@ -1,6 +1,6 @@
 /**
- * Rejects a mistaken declaration before any search starts, with an error that says how to fix it. Specs are loaded
- * without type checks, so the compiler can't be relied on.
+ * Rejects a mistaken declaration before any search starts, with an error that says how to fix it.
+ * Specs are loaded without type checks, so the compiler can't be relied on.
  */
 import { FaultlineError, requireKeys, requireKind } from '../base/errors.ts';
 import {
@@ -204,7 +204,10 @@ function checkScope(where: string, scope: FaultScope, { roles, processes }: Decl
 
 const optionalWhole = (min: number, max?: number) => shape.optional(shape.whole(min, max));
 const faultCount = shape.either(shape.whole(0, 255), shape.oneOf('unbounded'));
-/** The shape of a setting that is on or off. It rejects a truthy value other than `true`, which would silently mean off. */
+/**
+ * The shape of a setting that is on or off. It rejects a truthy value other than `true`, which
+ * would silently mean off.
+ */
 const faultSwitch = shape.where(shape.flag.says, (value) => !value || value === true);
 
 /** The settings whose values can be checked one by one. */
@@ -230,8 +233,8 @@ const settingShapes = {
 };
 
 /**
- * Checks each setting against its shape. Specs are loaded without type checks. Without this, a misspelled word would
- * silently mean the default.
+ * Checks each setting against its shape. Specs are loaded without type checks. Without this, a
+ * misspelled word would silently mean the default.
  */
 function checkSettings(path: string, settings: object, shapes: Record<string, Shape>): void {
   for (const [key, { isOptional = false, mistakeIn }] of Object.entries(shapes)) {
@@ -411,8 +414,8 @@ export function validateMutation(name: string, charts: object, roles: RoleRecord
 /**
  * Checks the processes of all roles.
  *
- * @throws FaultlineError `FL101` for a duplicate name, `FL106` for a process without input, `FL104` for a
- * process that restarts with durable data and whose input is no record.
+ * @throws FaultlineError `FL101` for a duplicate name, `FL106` for a process without input, `FL104`
+ *   for a process that restarts with durable data and whose input is no record.
  * @internal
  */
 export function validateProcesses(processes: readonly DeclaredProcess[], { crash }: Faults): void {

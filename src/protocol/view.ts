@@ -35,15 +35,17 @@ export interface ProcessView<Chart extends AnyStateMachine = AnyStateMachine> {
   /** Whether an active state has this tag. False while the process is down. */
   hasTag(tag: TagOf<Chart>): boolean;
   /**
-   * The ticks until a timer fires: 0 if it is due, undefined if it isn't running. Without `timed` timeouts, a
-   * running timer can always fire now, so the result is 0.
+   * The ticks until a timer fires: 0 if it is due, undefined if it isn't running. Without `timed`
+   * timeouts, a running timer can always fire now, so the result is 0.
    *
-   * @param timer - Its delay or its id. If several running timers have this name, the result is for the first to fire.
+   * @param timer - Its delay or its id. If several running timers have this name, the result is for
+   *   the first to fire.
    * @throws FaultlineError `FL301` if no chart has such a timer.
    */
   ticksUntil(timer: string): number | undefined;
   /**
-   * What `Date.now()` gives in this process, also while it is down or paused. With `drift`, it differs from {@link View.now}.
+   * What `Date.now()` gives in this process, also while it is down or paused. With `drift`, it
+   * differs from {@link View.now}.
    *
    * @throws FaultlineError `FL301` without `timed` timeouts.
    */
@@ -83,8 +85,8 @@ export type InFlight<Roles extends RoleRecord> =
 /**
  * A global state, as a property sees it.
  *
- * Faultline caches a property's result by the values that it reads from the view. A property must not read
- * anything else.
+ * Faultline caches a property's result by the values that it reads from the view. A property must
+ * not read anything else.
  */
 export interface View<
   Roles extends RoleRecord = RoleRecord,
@@ -98,11 +100,11 @@ export interface View<
   /** The processes of a role, in order. */
   all<Name extends keyof Roles & string>(role: Name): readonly ProcessView<ChartOf<Roles, Name>>[];
   /**
-   * The number of processes of a role that pass a test, as in `view.count('server', (server) => server.alive)`. The test must
-   * only read, and change nothing.
+   * The number of processes of a role that pass a test, as in
+   * `view.count('server', (server) => server.alive)`. The test must only read, and change nothing.
    *
-   * In a symbolic search, this is much faster than filtering `all(role)`: the property runs once for each count, and not for
-   * each combination of processes.
+   * In a symbolic search, this is much faster than filtering `all(role)`: the property runs once
+   * for each count, and not for each combination of processes.
    */
   count<Name extends keyof Roles & string>(
     role: Name,
@@ -130,7 +132,10 @@ export interface View<
   readonly faults: FaultCounts;
 }
 
-/** How many faults of each kind have occurred. Reading the number of faults without a limit is an error. */
+/**
+ * How many faults of each kind have occurred. Reading the number of faults without a limit is an
+ * error.
+ */
 export interface FaultCounts {
   /** Lost messages. */
   readonly drops: number;
@@ -154,7 +159,8 @@ export interface FaultCounts {
 export type CountedFaults = Readonly<Record<keyof FaultCounts, boolean>>;
 
 /**
- * The view that properties of these roles receive. Use it to type functions that several properties share.
+ * The view that properties of these roles receive. Use it to type functions that several properties
+ * share.
  *
  * @example
  * type View = ViewOf<typeof roles>;
@@ -165,8 +171,8 @@ export type ViewOf<Roles extends RoleRecord | RolesFunction> = View<
 >;
 
 /**
- * The labels of several steps, in which `*` stands for any text: `drop ping*`. Of several labels in a list, any may
- * match.
+ * The labels of several steps, in which `*` stands for any text: `drop ping*`. Of several labels in
+ * a list, any may match.
  */
 export type SituationSteps = readonly (string | readonly string[])[];
 

@@ -1,6 +1,6 @@
 /**
- * Keeps steps and properties repeatable. While they run, the clock, random numbers and timers are replaced by functions
- * that throw, or that give a fixed value.
+ * Keeps steps and properties repeatable. While they run, the clock, random numbers and timers are
+ * replaced by functions that throw, or that give a fixed value.
  */
 import {
   controlDate,
@@ -19,7 +19,8 @@ import { nodeSources } from './node-sources.ts';
  * in the result.
  *
  * @param run - Must not be asynchronous.
- * @param stopped - If given, the clocks stand still instead of throwing, and this set notes the uses.
+ * @param stopped - If given, the clocks stand still instead of throwing, and this set notes the
+ *   uses.
  * @returns The value that `run` returned or the error that it threw, and the first forbidden use,
  * if any.
  *
@@ -52,7 +53,10 @@ export function withoutClock<Value>(run: () => Value, stopped?: Set<string>): Ou
   }
 }
 
-/** Runs a function that takes many steps. Replacing the clocks for each of them would take as long as most guards. */
+/**
+ * Runs a function that takes many steps. Replacing the clocks for each of them would take as long
+ * as most guards.
+ */
 export function withClocksReplaced<Value>(run: () => Value): Value {
   const { value, failure } = withoutClock(run);
   if (failure !== undefined) throw failure.error;
@@ -60,12 +64,13 @@ export function withClocksReplaced<Value>(run: () => Value): Value {
 }
 
 /**
- * Replaces the clocks and sources of randomness that charts use most. Returns a function that restores the old ones, even
- * if those were replacements too.
+ * Replaces the clocks and sources of randomness that charts use most. Returns a function that
+ * restores the old ones, even if those were replacements too.
  */
 function replaceClocks(): () => void {
   const restoreDate = controlDate(stepClock);
-  // Assigning a function costs a tenth of defining and deleting it, and a name in the code less than a computed one.
+  // Assigning a function costs a tenth of defining and deleting it, and a name in the code less
+  // than a computed one.
   const { random } = Math;
   Math.random = refuseRandom;
   const clock = holderOf(performance, 'now') ?? { now: undefined };
@@ -90,8 +95,8 @@ function replaceClocks(): () => void {
 }
 
 /**
- * Like {@link replaceClocks}, for timers. They are restored afterward, because a test may fake them between two checks,
- * or compare them with those of `node:timers`.
+ * Like {@link replaceClocks}, for timers. They are restored afterward, because a test may fake them
+ * between two checks, or compare them with those of `node:timers`.
  */
 function replaceTimers(): () => void {
   const runtime = globalThis as unknown as Runtime;
@@ -116,8 +121,8 @@ function makeTimerGuard(name: string): (original: () => unknown) => () => unknow
 }
 
 /**
- * The globals that {@link refuseTakenClocks} has put in place. Unless a program replaces them, a step needn't install
- * its own.
+ * The globals that {@link refuseTakenClocks} has put in place. Unless a program replaces them, a
+ * step needn't install its own.
  */
 let taken: { readonly random: unknown; readonly Date: unknown } | undefined;
 
@@ -134,9 +139,10 @@ export type Outcome<Value> =
 export interface Use {
   /**
    * `clock`: the time, a timer, randomness or the network; `session`: the id that XState gives an
-   * actor; `exit`: the end of the program; `promise`: an asynchronous guard; `listener`: a method of an actor with
-   * which a chart would leave its steps; `actor`: any other use of an actor, which the step may need; `missing`: a
-   * value that could not be loaded; `storage`: `localStorage` or `sessionStorage`.
+   * actor; `exit`: the end of the program; `promise`: an asynchronous guard; `listener`: a method
+   * of an actor with which a chart would leave its steps; `actor`: any other use of an actor, which
+   * the step may need; `missing`: a value that could not be loaded; `storage`: `localStorage` or
+   * `sessionStorage`.
    */
   readonly kind:
     'clock' | 'session' | 'exit' | 'promise' | 'listener' | 'actor' | 'missing' | 'storage';
@@ -147,7 +153,10 @@ export interface Use {
 /** The first forbidden use in the current run. */
 let firstUse: Use | undefined;
 
-/** The set in which the current step records the clocks that it reads. Undefined if it must not read any. */
+/**
+ * The set in which the current step records the clocks that it reads. Undefined if it must not read
+ * any.
+ */
 let stoppedNow: Set<string> | undefined;
 
 /** Whether the current run has clocks that stand still: see {@link withoutClock}. */
@@ -162,15 +171,19 @@ export function noteFixedSource(name: string): void {
 
 type Globals = Readonly<Record<string, unknown>>;
 
-/** The globals that {@link standInForGlobals} has defined: their values, and the functions that remove them. */
+/**
+ * The globals that {@link standInForGlobals} has defined: their values, and the functions that
+ * remove them.
+ */
 let standIns: { readonly values: Globals; readonly removers: (() => void)[] } | undefined;
 
 /**
- * Defines missing globals for runs in which clocks stand still. Elsewhere, they read as before, so no other program
- * takes this one for a browser, for example. Node's own `localStorage`, `sessionStorage` and `navigator` count as
- * missing, because they differ from those of a browser.
+ * Defines missing globals for runs in which clocks stand still. Elsewhere, they read as before, so
+ * no other program takes this one for a browser, for example. Node's own `localStorage`,
+ * `sessionStorage` and `navigator` count as missing, because they differ from those of a browser.
  *
- * Defining them would take longer than a step. So they stay until the program next waits, or a run refuses the clocks.
+ * Defining them would take longer than a step. So they stay until the program next waits, or a run
+ * refuses the clocks.
  */
 export function standInForGlobals(values: Globals): void {
   if (standIns?.values === values) return;
@@ -199,7 +212,10 @@ function removeStandIns(): void {
   standIns = undefined;
 }
 
-/** Defines a global with a getter. Returns a function that restores the old one, unless other code has replaced it since. */
+/**
+ * Defines a global with a getter. Returns a function that restores the old one, unless other code
+ * has replaced it since.
+ */
 function replaceGlobal(name: string, property: PropertyDescriptor): () => void {
   const old = Object.getOwnPropertyDescriptor(globalThis, name);
   Reflect.defineProperty(globalThis, name, { ...property, configurable: true });
@@ -217,8 +233,8 @@ const start = 1_767_225_600_000;
 let draws = 0;
 
 /**
- * The number of draws in a step that get the same random number. A step that draws more is probably looking for another
- * number, such as that of a free place on a board.
+ * The number of draws in a step that get the same random number. A step that draws more is probably
+ * looking for another number, such as that of a free place on a board.
  */
 const equalDraws = 100;
 
@@ -344,12 +360,16 @@ export function refuseTakenClocks(): void {
   taken = { random: Math.random, Date };
 }
 
-/** Permanently wraps `Date.now`, so that a copy which is saved from now on shows the time of a step. */
+/**
+ * Permanently wraps `Date.now`, so that a copy which is saved from now on shows the time of a step.
+ */
 export function wrapDateNow(): void {
   refuseInSteps(Date, 'now', refuseDateNow);
 }
 
-/** Whether {@link refuseTakenClocks} was called, so that a saved clock behaves as `Date.now()` does. */
+/**
+ * Whether {@link refuseTakenClocks} was called, so that a saved clock behaves as `Date.now()` does.
+ */
 export function areClocksTaken(): boolean {
   return taken !== undefined;
 }
@@ -357,7 +377,9 @@ export function areClocksTaken(): boolean {
 /** What the clock of the process shows in the current step. Undefined if it can't be read. */
 let shownTime: number | undefined;
 
-/** Runs a step in which `Date.now()` and `new Date()` give this time. Without one, they are refused. */
+/**
+ * Runs a step in which `Date.now()` and `new Date()` give this time. Without one, they are refused.
+ */
 export function atTime<Value>(time: number | undefined, run: () => Value): Value {
   const outer = showTime(time);
   try {
@@ -367,7 +389,10 @@ export function atTime<Value>(time: number | undefined, run: () => Value): Value
   }
 }
 
-/** The start of {@link atTime}, for a caller that can't afford a closure. Pass the result to {@link restoreTime}. */
+/**
+ * The start of {@link atTime}, for a caller that can't afford a closure. Pass the result to
+ * {@link restoreTime}.
+ */
 export function showTime(time: number | undefined): number | undefined {
   const outer = shownTime;
   shownTime = time ?? outer;
@@ -407,10 +432,16 @@ let areRareClocksWrapped = false;
 /** Undoes each call of {@link refuseInSteps} by which the rare clocks were wrapped. */
 let unwrapRareClocks: (() => void)[] = [];
 
-/** The number of running calls of {@link keepingGlobals}, and whether the clocks were unwrapped when the first began. */
+/**
+ * The number of running calls of {@link keepingGlobals}, and whether the clocks were unwrapped when
+ * the first began.
+ */
 const keepers = { count: 0, mustUnwrap: false };
 
-/** Runs some work, and then unwraps the globals that {@link withoutClock} has wrapped for it. They are wrapped again on demand. */
+/**
+ * Runs some work, and then unwraps the globals that {@link withoutClock} has wrapped for it. They
+ * are wrapped again on demand.
+ */
 export async function keepingGlobals(work: () => Promise<void>): Promise<void> {
   if (keepers.count === 0) keepers.mustUnwrap = !areRareClocksWrapped;
   keepers.count += 1;
@@ -451,7 +482,8 @@ function wrapRareClocks(): void {
   const formats = Intl.DateTimeFormat.prototype;
   refuseInSteps(formats, 'formatToParts', refusal(`${formatter}.formatToParts()`), isWithoutDate);
   wrapFormatGetter(formats);
-  // After `refuseTakenClocks`, steps don't replace the timers themselves, so they are replaced here for good.
+  // After `refuseTakenClocks`, steps don't replace the timers themselves, so they are replaced here
+  // for good.
   if (taken !== undefined) replaceTimers();
   else refuseNodeSources();
   // If clocks stand still, `fetch` returns a promise that never settles.
@@ -476,7 +508,10 @@ function wrapRareClocks(): void {
   areRareClocksWrapped = true;
 }
 
-/** Refuses the functions of Node's modules that read a clock or draw random values. A browser has none. */
+/**
+ * Refuses the functions of Node's modules that read a clock or draw random values. A browser has
+ * none.
+ */
 function refuseNodeSources(): void {
   const { process } = globalThis as unknown as Runtime;
   for (const [module, sources] of Object.entries(nodeSources)) {
@@ -494,7 +529,10 @@ function updateImports(): void {
   (modules?.syncBuiltinESMExports as (() => void) | undefined)?.();
 }
 
-/** Refuses `localStorage` and `sessionStorage` in steps, because their values would outlast a step and be in no state. */
+/**
+ * Refuses `localStorage` and `sessionStorage` in steps, because their values would outlast a step
+ * and be in no state.
+ */
 function wrapStorages(): void {
   const { Storage } = globalThis as unknown as Runtime;
   if (Storage === undefined) return;
@@ -518,7 +556,9 @@ function wrapStorages(): void {
 
 const formatter = 'Intl.DateTimeFormat()';
 
-/** Wraps `format`, which is a getter and not a method: it returns a function bound to the formatter. */
+/**
+ * Wraps `format`, which is a getter and not a method: it returns a function bound to the formatter.
+ */
 function wrapFormatGetter(formats: Intl.DateTimeFormat): void {
   const original = Object.getOwnPropertyDescriptor(formats, 'format');
   if (original?.get === undefined) return;

@@ -11,12 +11,13 @@ import { counted, onOneLine } from './text-layout.ts';
 import { valueText } from './value-text.ts';
 
 /**
- * A step counts as routine, and may be hidden, if the trace has at least this many similar steps. With fewer, the bug
- * is probably one of ordering, in which each id matters.
+ * A step counts as routine, and may be hidden, if the trace has at least this many similar steps.
+ * With fewer, the bug is probably one of ordering, in which each id matters.
  */
 const repeatsMin = 10;
 /**
- * A stretch of routine steps is folded into one line if it has this many rows, or more than `roundsShownMax` rounds.
+ * A stretch of routine steps is folded into one line if it has this many rows, or more than
+ * `roundsShownMax` rounds.
  */
 const rowsMin = 10;
 const roundsShownMax = 2;
@@ -24,7 +25,8 @@ const roundsShownMax = 2;
 const lastStepsShown = 2;
 
 /**
- * Finds the rounds that differ only in their ids and counts, such as the hundred writes before a snapshot.
+ * Finds the rounds that differ only in their ids and counts, such as the hundred writes before a
+ * snapshot.
  *
  * @param roundStart - The number of steps before the round of a livelock, which is never folded.
  * @param idle - The folds already made for rounds without effect. Their steps are ignored here.
@@ -35,7 +37,8 @@ export function countingFolds(
   idle: readonly Fold[],
 ): readonly Fold[] {
   const { steps, cycle } = trace;
-  // A step in the cycle never counts as similar to one before it, so the cycle shows each kind of step again.
+  // A step in the cycle never counts as similar to one before it, so the cycle shows each kind of
+  // step again.
   const keys = steps.map((step, at) => `${at >= (cycle?.start ?? 0)} ${stepShape(step)}`);
   const isRow = steps.map(({ action }) => action.kind !== 'tick');
   for (const { from, until } of idle) isRow.fill(false, from - 1, until);
@@ -61,7 +64,8 @@ export function countingFolds(
 }
 
 /**
- * A key that is equal for steps that change the same fields in the same direction, and send the same types of messages.
+ * A key that is equal for steps that change the same fields in the same direction, and send the
+ * same types of messages.
  */
 function stepShape({ action, changes }: TraceStep): string {
   const shapes = changes.map((change) => {
@@ -81,16 +85,25 @@ function isOfContext(
   return change.kind === 'process' && change.field.startsWith('context.');
 }
 
-/** The value itself for a number, the number of items for an array or object, and otherwise undefined. */
+/**
+ * The value itself for a number, the number of items for an array or object, and otherwise
+ * undefined.
+ */
 function amountOf(value: unknown): number | undefined {
   if (typeof value === 'number') return value;
   return isObject(value) ? Object.keys(value).length : undefined;
 }
 
-/** In the text of a fold, an array or object that needs more characters than this is shown as "99 items". */
+/**
+ * In the text of a fold, an array or object that needs more characters than this is shown as "99
+ * items".
+ */
 const valueWidthMax = 60;
 
-/** The line that replaces the folded steps: `294 steps repeat, until client has sent=99; store has log=99 items`. */
+/**
+ * The line that replaces the folded steps:
+ * `294 steps repeat, until client has sent=99; store has log=99 items`.
+ */
 function foldText({ start, steps }: Trace, first: number, end: number): string {
   const changes = changesBetween(steps[first - 1]?.state ?? start, steps[end - 1]!.state);
   const owners = [...Map.groupBy(changes.filter(isOfContext), ({ process }) => process)].map(

@@ -8,7 +8,10 @@ import { glyphsFor, hang, onOneLine, widthOf, wrap } from './text-layout.ts';
 /** A brief text lists only the last calls. */
 const briefCallsMax = 12;
 
-/** Lists the calls of a history with their answers and overlaps, and names the answer that violates linearizability. */
+/**
+ * Lists the calls of a history with their answers and overlaps, and names the answer that violates
+ * linearizability.
+ */
 export function historyLines(
   calls: readonly CallInterval[],
   { columns, palette, unicode, isBrief = false }: StepTextOptions,
@@ -65,7 +68,8 @@ export function historyViolationText(calls: readonly CallInterval[]): string | u
   if (wrong === undefined) return undefined;
   const { client, call, answer, answered, status } = wrong;
   const both = `${dataText(answer)} to ${dataText(call)}`;
-  // A long call and answer are only referred to by their step, because the list of calls shows them in full.
+  // A long call and answer are only referred to by their step, because the list of calls shows them
+  // in full.
   const what = widthOf(both) <= dataWidth ? both : `in step ${answered!.step}`;
   return onOneLine(
     status === 'secondAnswer'

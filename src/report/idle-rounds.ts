@@ -21,14 +21,17 @@ export interface Fold {
   readonly text: string;
 }
 
-/** The minimum number of steps in a fold. Fewer steps are easier to read than a sentence about them. */
+/**
+ * The minimum number of steps in a fold. Fewer steps are easier to read than a sentence about them.
+ */
 const foldedMin = 4;
 
 /**
- * Finds the rounds that repeat, without effect or with other numbers. Only steps that the reader has seen before are folded.
+ * Finds the rounds that repeat, without effect or with other numbers. Only steps that the reader
+ * has seen before are folded.
  *
- * @returns Nothing for a trace without a property, in which any step may matter, and for a run of programs, whose variables
- * are not in the trace.
+ * @returns Nothing for a trace without a property, in which any step may matter, and for a run of
+ *   programs, whose variables are not in the trace.
  *
  * Cost: linear in the size of the trace.
  */
@@ -63,7 +66,10 @@ function driftFolds({ steps, model, cycle }: Trace): readonly Fold[] {
   return folds;
 }
 
-/** The rounds that return to their first state, apart from the time that has passed, such as polls that find nothing. */
+/**
+ * The rounds that return to their first state, apart from the time that has passed, such as polls
+ * that find nothing.
+ */
 function idleFolds(trace: Trace, reasons: Reasons): readonly Fold[] {
   const seen = new Set<string>();
   const stretches: TakenStep[][] = [[]];
@@ -135,7 +141,10 @@ function foldsIn(steps: readonly TakenStep[], reasons: Reasons): readonly Fold[]
   return folds;
 }
 
-/** Whether a step may matter to the property: it changes a context, or the property read more of its process than data. */
+/**
+ * Whether a step may matter to the property: it changes a context, or the property read more of its
+ * process than data.
+ */
 function mayMatter(
   { taken: { action, changes } }: TakenStep,
   { readsOnlyDataOf }: Reasons,
@@ -151,7 +160,10 @@ function stepKey({ taken: { action, changes } }: TakenStep): string {
   return JSON.stringify(withoutTimes([action, effects.map(withoutWords)]));
 }
 
-/** A key for comparing states. It includes the times that processes store, but not times in messages or the time left on timers. */
+/**
+ * A key for comparing states. It includes the times that processes store, but not times in messages
+ * or the time left on timers.
+ */
 function stateKey({ processes, messages, monitors }: StateRecord): string {
   const inFlight = messages.map((message) => JSON.stringify(withoutTimes(message)));
   return JSON.stringify([processes.map(({ ticks, ...rest }) => rest), inFlight.sort(), monitors]);

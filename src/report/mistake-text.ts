@@ -10,7 +10,10 @@ import { briefActionSentence, stateLabel } from './step-words.ts';
 import { counted, onOneLine } from './text-layout.ts';
 import { changesInside, fittedValueText, unquoted, valueText } from './value-text.ts';
 
-/** Options for describing a mistake, which is the first step in which a mutation departs from the correct protocol. */
+/**
+ * Options for describing a mistake, which is the first step in which a mutation departs from the
+ * correct protocol.
+ */
 interface MistakeWording {
   /** Uses the states and data of the protocol's looks, as its pictures do. */
   readonly isPictured?: boolean | undefined;
@@ -30,7 +33,8 @@ export function mistakeTitle({ kind, step }: Mistake): string {
 }
 
 /**
- * What should have happened instead of a mistake, without a period: `a correct server1 would have commitIndex=0, not 1`.
+ * What should have happened instead of a mistake, without a period:
+ * `a correct server1 would have commitIndex=0, not 1`.
  */
 export function correctionText(
   mistake: Mistake,
@@ -58,7 +62,9 @@ export function correctionText(
   }
 }
 
-/** The maximum number of differences to name. Further differences mostly follow from the first ones. */
+/**
+ * The maximum number of differences to name. Further differences mostly follow from the first ones.
+ */
 const phrasesMax = 3;
 
 /** A value or message that is wider than this many columns is shortened in the middle. */
@@ -99,7 +105,10 @@ function impossibleText(action: Action): string {
   return `${subject} wouldn't take this step here`;
 }
 
-/** Phrases for how a step differs from the correct step. Timers and observations are only named if nothing else differs. */
+/**
+ * Phrases for how a step differs from the correct step. Timers and observations are only named if
+ * nothing else differs.
+ */
 function differencePhrases(actual: Conduct, correct: Conduct, model: Model, isPictured: boolean) {
   const isMessage = (event: EventData) => 'to' in event;
   const data = dataPhrases(actual, correct, isPictured);
@@ -144,7 +153,8 @@ function dataPhrases(actual: Conduct, correct: Conduct, isPictured: boolean): re
   const only = (lines: typeof is, others: typeof is) =>
     lines.filter((line) => !others.includes(line)).join(' and ');
   const nested = values.filter((value) => !plain.includes(value));
-  // Pictures show a list or a record as JSON only if the protocol's looks don't show the difference.
+  // Pictures show a list or a record as JSON only if the protocol's looks don't show the
+  // difference.
   if (isPictured && nested.length > 0 && only(should, is) !== '') {
     return plain.length > 0 ? phrasesOf(plain) : [phrase(only(should, is), only(is, should))];
   }
@@ -163,7 +173,10 @@ function brief(value: unknown): string {
   return fittedValueText(unquoted(valueText(value)), valueWidthMax, '...') || '""';
 }
 
-/** Phrases for the extra and the missing events of a step. Each event shows only the fields that distinguish it from others of its type. */
+/**
+ * Phrases for the extra and the missing events of a step. Each event shows only the fields that
+ * distinguish it from others of its type.
+ */
 function eventPhrases(verb: string, extra: readonly EventData[], missing: readonly EventData[]) {
   const all = [...extra, ...missing];
   const textOf = (event: EventData) => {
@@ -187,7 +200,10 @@ function eventPhrases(verb: string, extra: readonly EventData[], missing: readon
   return is ? [`not ${verb} ${is}`] : [];
 }
 
-/** The innermost fields in which a value differs from `others`, with their paths. For lists, the length comes first. */
+/**
+ * The innermost fields in which a value differs from `others`, with their paths. For lists, the
+ * length comes first.
+ */
 function differingFields(
   value: unknown,
   others: readonly unknown[],

@@ -10,7 +10,10 @@ import type { StateLooks, TakenStep } from '../traces/simulation/step.ts';
 import { onOneLine } from './text-layout.ts';
 import type { ChangedValue } from './value-text.ts';
 
-/** The parts of a trace that explain its verdict, and the protocol's own words for them. Every format shows these first. */
+/**
+ * The parts of a trace that explain its verdict, and the protocol's own words for them. Every
+ * format shows these first.
+ */
 export interface Reasons {
   /** False for a trace that neither violates nor witnesses a property. */
   readonly hasProperty: boolean;
@@ -18,9 +21,15 @@ export interface Reasons {
   readonly roundStart: number | undefined;
   /** Whether the first mistake of a mutation is among the steps from one number to another. */
   readonly hasMistake: (from: number, until?: number) => boolean;
-  /** The paths that the property read inside a key of a context. An empty path is the whole value. None if it didn't read the key. */
+  /**
+   * The paths that the property read inside a key of a context. An empty path is the whole value.
+   * None if it didn't read the key.
+   */
   readonly pathsIn: (owner: string, key: string) => readonly KeyPath[];
-  /** What a step tells the monitors that the property read: `observes applied(index=7)`. Step 0 is the start. */
+  /**
+   * What a step tells the monitors that the property read: `observes applied(index=7)`. Step 0 is
+   * the start.
+   */
   readonly observedIn: (step: number) => readonly string[];
   /** Whether the property read neither the chart state of a process nor any message. */
   readonly readsOnlyDataOf: (process: string) => boolean;
@@ -34,7 +43,9 @@ export interface Reasons {
   readonly words: ReadonlyMap<string, string>;
 }
 
-/** The maximum number of observations to show for one step. A step of a program can have thousands. */
+/**
+ * The maximum number of observations to show for one step. A step of a program can have thousands.
+ */
 const observationsMax = 40;
 
 /** Prepares the explanation of a trace for questions about single steps. */
@@ -84,7 +95,10 @@ export function reasonsOf(explanation: TraceExplanation = {}): Reasons {
   };
 }
 
-/** Collects the `words` that looks have for lists and records. Empty values are left out because they are ambiguous, and so are values whose word changes along the trace. */
+/**
+ * Collects the `words` that looks have for lists and records. Empty values are left out because
+ * they are ambiguous, and so are values whose word changes along the trace.
+ */
 function wordsIn(stateLooks: readonly StateLooks[]): Reasons['words'] {
   const words = stateLooks
     .flatMap(({ processes }) => Object.values(processes))
@@ -109,7 +123,10 @@ export function memoryChanges({ before, state }: TakenStep, { pathsIn }: Reasons
   });
 }
 
-/** The lines of data that a step changes in the look of its process. A restart shows all that has survived the crash. */
+/**
+ * The lines of data that a step changes in the look of its process. A restart shows all that has
+ * survived the crash.
+ */
 export function lookChanges(
   { taken: { action } }: TakenStep,
   before: StateLooks,
@@ -120,7 +137,10 @@ export function lookChanges(
   return lookTexts(after, action.process).filter((text) => !known.includes(text));
 }
 
-/** Whether the looks can replace the fields of contexts in a report. Looks may show only part of the data, so the protocol also needs `sentences`. */
+/**
+ * Whether the looks can replace the fields of contexts in a report. Looks may show only part of the
+ * data, so the protocol also needs `sentences`.
+ */
 export function isNarrated({ protocol }: Model): boolean {
   return Object.keys(protocol.sentences).length > 0;
 }
@@ -130,7 +150,9 @@ export function isNested(text: string): boolean {
   return /\{|\.\d+\./.test(text);
 }
 
-/** The data in the look of a process, and in the shared resource: `term 2`, `log: a (1) ✓, b (2)`. */
+/**
+ * The data in the look of a process, and in the shared resource: `term 2`, `log: a (1) ✓, b (2)`.
+ */
 export function lookTexts({ processes, resource }: StateLooks, process: string): readonly string[] {
   const { badge, cells, value } = withPrimitives(processes[process] ?? {});
   const lineText = (line: string | LookValue) => {
@@ -172,7 +194,10 @@ export function wordedValue(value: unknown, reasons: Reasons): unknown {
   );
 }
 
-/** Replaces the JSON of lists and records in a text by the `words` of looks. The words from {@link wordedValue} lose their quotes. */
+/**
+ * Replaces the JSON of lists and records in a text by the `words` of looks. The words from
+ * {@link wordedValue} lose their quotes.
+ */
 export function wordedText(text: string, { words }: Reasons): string {
   return [...words].reduce(
     (said, [usual, own]) =>

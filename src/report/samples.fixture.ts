@@ -296,7 +296,10 @@ export const lampOutline: ChartOutline = {
   ],
 };
 
-/** A layout that is easy to check: nodes 100 apart on a diagonal, with straight lines between corners. */
+/**
+ * A layout that is easy to check: nodes 100 apart on a diagonal, with straight lines between
+ * corners.
+ */
 export const plainEngine: LayoutEngine = (graph) => {
   let count = 0;
   const places = new Map<string, { readonly x: number; readonly y: number }>();

@@ -36,7 +36,8 @@ import {
 /**
  * How much a description says, and in which form.
  *
- * - `list`: everything, with old values and processes: `server term: 1 → 2`, `sends vote(term=2) to a, b`.
+ * - `list`: everything, with old values and processes: `server term: 1 → 2`,
+ *   `sends vote(term=2) to a, b`.
  * - `lane`: for the lane of the process in a text chart: `[leader]`, `term=2`, `sends vote`.
  * - `note`: the same without long values and messages, for Mermaid.
  * - `log`: the same without the states of monitors, for ShiViz.
@@ -49,11 +50,17 @@ export type Detail = 'list' | 'lane' | 'note' | 'log' | 'chips' | 'caption';
 export interface DescribeOptions {
   /** How much to say. `list` by default. */
   readonly detail?: Detail;
-  /** How the processes look around the step. A caption has their names, their words for states, and their harms. */
+  /**
+   * How the processes look around the step. A caption has their names, their words for states, and
+   * their harms.
+   */
   readonly names?: { readonly before: StateLooks; readonly after: StateLooks };
   /** The symbols to use. Unicode by default. */
   readonly glyphs?: Glyphs;
-  /** The cycle of the trace. A delivery in it that changes nothing is called `ignored`: that is often why there is no progress. */
+  /**
+   * The cycle of the trace. A delivery in it that changes nothing is called `ignored`: that is
+   * often why there is no progress.
+   */
   readonly cycle?: TraceCycle | undefined;
   /** What explains the verdict on the trace. It comes before other data. */
   readonly reasons?: Reasons | undefined;
@@ -62,7 +69,10 @@ export interface DescribeOptions {
 /** A step in words. Each text is on one line. */
 export interface StepDescription {
   readonly label: string;
-  /** The new state, the reasons for the verdict, other data, the monitors, and then the messages. What the label implies is left out. */
+  /**
+   * The new state, the reasons for the verdict, other data, the monitors, and then the messages.
+   * What the label implies is left out.
+   */
   readonly effects: readonly StepEffectText[];
 }
 
@@ -71,7 +81,10 @@ export interface StepEffectText extends RankedText {
   readonly kind: keyof typeof ranks;
 }
 
-/** The priority of each kind of effect where space is short. A new state matters most, then the reasons for the verdict. */
+/**
+ * The priority of each kind of effect where space is short. A new state matters most, then the
+ * reasons for the verdict.
+ */
 const ranks = {
   state: 9,
   read: 8,
@@ -85,7 +98,10 @@ const ranks = {
   timer: 0,
 };
 
-/** Whether an effect explains the verdict: a value that the property read, or what its monitor observes and remembers. */
+/**
+ * Whether an effect explains the verdict: a value that the property read, or what its monitor
+ * observes and remembers.
+ */
 export function isReason({ kind }: Pick<StepEffectText, 'kind'>): boolean {
   return kind === 'read' || kind === 'observation' || kind === 'memory';
 }
@@ -181,10 +197,11 @@ export function effectTexts(
 }
 
 /**
- * A step and its effects, in sentences for an audience: "server2 votes for server1. server1 is now a leader."
- * Names of events and timers are in backticks.
+ * A step and its effects, in sentences for an audience: "server2 votes for server1. server1 is now
+ * a leader." Names of events and timers are in backticks.
  *
- * @param before - How the processes look before the step. If a look has words for a state, they replace its name.
+ * @param before - How the processes look before the step. If a look has words for a state, they
+ *   replace its name.
  * @param after - How the processes look after the step.
  */
 export function briefSentence(
@@ -197,10 +214,16 @@ export function briefSentence(
   return sentences.map((sentence) => `${onOneLine(withNames(sentence, after))}.`).join(' ');
 }
 
-/** How one {@link Detail} describes each kind of effect. An effect is left out if it has no function here, or if its text is empty. */
+/**
+ * How one {@link Detail} describes each kind of effect. An effect is left out if it has no function
+ * here, or if its text is empty.
+ */
 interface Wording {
   readonly label: (step: Effects) => string;
-  /** Whether the texts stand at the process that takes the step. They then don't name it, and leave out other processes. */
+  /**
+   * Whether the texts stand at the process that takes the step. They then don't name it, and leave
+   * out other processes.
+   */
   readonly isOnLane?: boolean;
   /** Whether the description of a crash leaves out the new state of the process. */
   readonly impliesCrash?: boolean;
@@ -208,7 +231,10 @@ interface Wording {
   readonly state: (process: string, before: unknown, after: unknown) => string;
   readonly monitor?: (name: string, before: string, after: string) => string;
   readonly data?: Notation;
-  /** Whether looks stand in for long values in every step. Otherwise, they only go with values that the property read. */
+  /**
+   * Whether looks stand in for long values in every step. Otherwise, they only go with values that
+   * the property read.
+   */
   readonly hasAllLooks?: boolean;
   /** Whether a list that was emptied is left out, unless the property read it. */
   readonly skipsEmptied?: boolean;
@@ -272,7 +298,10 @@ function changeEffects(
   ];
 }
 
-/** Splits a ready-made server's texts for a change into those that the property read and the others. The server may shorten a path: `job.owner=a` for `rows.job.owner=a`. */
+/**
+ * Splits a ready-made server's texts for a change into those that the property read and the others.
+ * The server may shorten a path: `job.owner=a` for `rows.job.owner=a`.
+ */
 function dividedLike(own: ReturnType<typeof readValueTexts>, texts: readonly string[]) {
   const isOther = (text: string) =>
     own.read.length === 0 || own.others.some((other) => other.endsWith(text));
@@ -354,10 +383,15 @@ function noteWording(): Wording {
   };
 }
 
-/** An assignment that is wider than this many columns is described by the changes inside its value. */
+/**
+ * An assignment that is wider than this many columns is described by the changes inside its value.
+ */
 const assignmentWidth = 24;
 
-/** A change that is wider than this is printed without quotes. Beyond twice this width, it is also shortened in the middle. */
+/**
+ * A change that is wider than this is printed without quotes. Beyond twice this width, it is also
+ * shortened in the middle.
+ */
 const changeWidth = 64;
 
 function assignments({ cut }: Glyphs): Notation {
@@ -372,7 +406,10 @@ function assignments({ cut }: Glyphs): Notation {
   };
 }
 
-/** The types of the messages that a step sends. Their arrows come when they arrive, which may be much later or never. */
+/**
+ * The types of the messages that a step sends. Their arrows come when they arrive, which may be
+ * much later or never.
+ */
 function sentTypeTexts(_: unknown, step?: TakenStep): readonly string[] {
   const { sent = [], lost = [] } = step?.traffic ?? {};
   const leaving = sent.filter((message) => message.copyOf === undefined && !lost.includes(message));
@@ -387,7 +424,9 @@ function sentTypeTexts(_: unknown, step?: TakenStep): readonly string[] {
   return types.length === 0 ? [] : [`sends ${types.join(', ')}`];
 }
 
-/** The maximum width of a value in a chip of a diagram. Longer values would crowd out short ones. */
+/**
+ * The maximum width of a value in a chip of a diagram. Longer values would crowd out short ones.
+ */
 const chipWidth = 28;
 
 function chipWording(): Wording {
@@ -434,7 +473,10 @@ function captionWording(names: DescribeOptions['names']): Wording {
   };
 }
 
-/** Adds what only looks tell: why a message is refused, and the reasons, harms and outages that are new. */
+/**
+ * Adds what only looks tell: why a message is refused, and the reasons, harms and outages that are
+ * new.
+ */
 function withLooks(
   step: Effects | TakenStep,
   effects: readonly StepEffectText[],
@@ -460,14 +502,20 @@ function withLooks(
   ];
 }
 
-/** Says that a delivered message was sent before its sender crashed or paused. Without that, "a asks b" would contradict the picture. */
+/**
+ * Says that a delivered message was sent before its sender crashed or paused. Without that, "a asks
+ * b" would contradict the picture.
+ */
 function lateText({ taken: { action }, state }: TakenStep): string | undefined {
   const sender = state.processes.find(({ id }) => action.kind === 'deliver' && id === action.from);
   if (sender === undefined || (sender.alive && sender.paused !== true)) return undefined;
   return `The message was sent before the ${sender.alive ? 'freeze' : 'crash'}`;
 }
 
-/** Says that a process is in a state, such as "is now a leader". A state's name can be any identifier, so it is only used as an English word if it is known to fit. */
+/**
+ * Says that a process is in a state, such as "is now a leader". A state's name can be any
+ * identifier, so it is only used as an English word if it is known to fit.
+ */
 function predicateOf(state: string, isPhrase: boolean): string {
   const fits =
     isPhrase || /^(?:[a-z]{2,}(?:ing|[^e]ed)|idle|ready|busy|free|done|open|on|off)$/.test(state);
@@ -481,7 +529,10 @@ const predicates = new Map([
   ['critical', 'enters the critical section'],
 ]);
 
-/** The votes that a look shows, to be told with a new state. The last reply alone may be a refusal, and wouldn't explain that state. */
+/**
+ * The votes that a look shows, to be told with a new state. The last reply alone may be a refusal,
+ * and wouldn't explain that state.
+ */
 function votesText(look: ProcessLook): string {
   const votes = [withPrimitives(look).cells ?? []].flat().find(({ kind }) => kind === 'votes');
   const count = votes?.items.filter(({ isSettled }) => isSettled).length ?? 0;
@@ -502,8 +553,9 @@ function harmsIn({ processes, resource }: StateLooks): ReadonlySet<string> {
 }
 
 /**
- * The fields of the message of a step, such as `term=2`. Those that a property read have the highest rank, then those that
- * the receiver stores, then those that differ from the last message of that type.
+ * The fields of the message of a step, such as `term=2`. Those that a property read have the
+ * highest rank, then those that the receiver stores, then those that differ from the last message
+ * of that type.
  */
 export function rankedFields(
   { taken: { action, changes }, before }: TakenStep,
@@ -532,7 +584,8 @@ export function rankedFields(
 /**
  * Words the changes between two states like the effects of a step.
  *
- * @param lacks - The words before a message that only the first state has. Such a message is left out by default.
+ * @param lacks - The words before a message that only the first state has. Such a message is left
+ *   out by default.
  */
 export function changeTexts(
   changes: readonly Change[],

@@ -23,19 +23,27 @@ import { valueText } from './value-text.ts';
 export interface StepTextOptions extends TextOptions {
   /** Shortens what messages contain. */
   readonly isBrief?: boolean | undefined;
-  /** Shows all fields of each delivered message, even in a brief text: above a short arrow, across the lanes. */
+  /**
+   * Shows all fields of each delivered message, even in a brief text: above a short arrow, across
+   * the lanes.
+   */
   readonly showsFields?: boolean | undefined;
-  /** Cuts each step to this many rows. Its action comes first, then its effects, then the fields of its message. */
+  /**
+   * Cuts each step to this many rows. Its action comes first, then its effects, then the fields of
+   * its message.
+   */
   readonly stepRowsMax?: number | undefined;
-  /** Shows the states and data of the protocol's looks instead of most fields, as its pictures do. */
+  /**
+   * Shows the states and data of the protocol's looks instead of most fields, as its pictures do.
+   */
   readonly isPictured?: boolean | undefined;
   /** Shows the scenes of a textbook run instead of its steps. */
   readonly isByScene?: boolean | undefined;
 }
 
 /**
- * Lists the steps of a trace with their effects, for traces with too many processes for a chart. The middle of a long
- * trace is omitted.
+ * Lists the steps of a trace with their effects, for traces with too many processes for a chart.
+ * The middle of a long trace is omitted.
  */
 export function stepList(
   trace: Trace,
@@ -77,13 +85,18 @@ export function stepList(
   ];
 }
 
-/** The name of a step in a list. Where space is short, it leaves out the fields of the message, which would crowd out the receiver. */
+/**
+ * The name of a step in a list. Where space is short, it leaves out the fields of the message,
+ * which would crowd out the receiver.
+ */
 export function nameOf({ taken }: TakenStep, { stepRowsMax, unicode }: StepTextOptions): string {
   if (stepRowsMax === undefined) return stepName(taken, glyphsFor(unicode));
   return onOneLine(briefActionSentence(taken));
 }
 
-/** Describes the initial states, grouping processes in the same state: `a, b are idle`, `c is up`. */
+/**
+ * Describes the initial states, grouping processes in the same state: `a, b are idle`, `c is up`.
+ */
 export function startTexts({ processes }: StateRecord): readonly string[] {
   const states = processes.map(({ id, state }) => ({ id, text: stateText(state) }));
   // Charts without states are omitted.
@@ -94,7 +107,9 @@ export function startTexts({ processes }: StateRecord): readonly string[] {
   );
 }
 
-/** A sentence for each text, with the processes that have it and a verb in the singular or plural. */
+/**
+ * A sentence for each text, with the processes that have it and a verb in the singular or plural.
+ */
 function sharedTexts(owned: readonly { id: string; text: string }[], one: string, many: string) {
   return [...Map.groupBy(owned, ({ text }) => text)].map(([text, same]) =>
     onOneLine(`${same.map(({ id }) => id).join(', ')} ${same.length === 1 ? one : many} ${text}`),
@@ -126,7 +141,10 @@ export function clockTexts({ model, start, steps, recording }: Trace): readonly 
   return [[`T is the start, and ${unit}`, ...off].join('; ')];
 }
 
-/** Says from which input each process starts, by what tells it from the role's other inputs: `valve starts with spring=worn`. */
+/**
+ * Says from which input each process starts, by what tells it from the role's other inputs:
+ * `valve starts with spring=worn`.
+ */
 export function inputTexts(trace: Trace): readonly string[] {
   const owned = startInputs(trace).map(({ process, index, input }) => {
     const { inputs } = trace.model.processes.find(({ id }) => id === process)!;
@@ -157,7 +175,8 @@ export function cycleText({ start, isCalmEnd }: TraceCycle, steps: number): stri
 const notAssumed = 'always enabled, but not assumed to be fair: ';
 
 /**
- * What could have ended a cycle, had the property assumed it, or else why the cycle is fair. The trace has both.
+ * What could have ended a cycle, had the property assumed it, or else why the cycle is fair. The
+ * trace has both.
  *
  * @param isBrief - Leaves out why the cycle is fair, which explains a verdict that is right.
  * @returns One line, or none if the trace gives no reason.
@@ -185,8 +204,8 @@ const shownMax = 200;
 const keptAtEnds = 30;
 
 /**
- * Decides which steps of a long list to omit: the middle of those before the cycle, and the middle of the cycle. Omits
- * nothing from up to 200 steps.
+ * Decides which steps of a long list to omit: the middle of those before the cycle, and the middle
+ * of the cycle. Omits nothing from up to 200 steps.
  *
  * @param count - The number of steps. Ticks that are drawn as one step count once.
  * @param cycleStart - The number of steps before the cycle.
@@ -210,7 +229,10 @@ export type TracePart = Omission &
     | { readonly kind: 'folded'; readonly text: string }
   );
 
-/** Divides a trace into the parts to print. Consecutive ticks are folded, too, and the middle of a long trace is omitted. */
+/**
+ * Divides a trace into the parts to print. Consecutive ticks are folded, too, and the middle of a
+ * long trace is omitted.
+ */
 export function traceParts(
   steps: readonly TakenStep[],
   beforeCycle: number | undefined,
@@ -246,7 +268,10 @@ export function traceParts(
   return parts;
 }
 
-/** Counts the consecutive ticks from a step on. Stops at a tick in which a clock drifts, and at the start of a cycle. */
+/**
+ * Counts the consecutive ticks from a step on. Stops at a tick in which a clock drifts, and at the
+ * start of a cycle.
+ */
 function ticksFrom(
   steps: readonly TakenStep[],
   first: number,

@@ -37,7 +37,10 @@ interface ActionStyle<Kind extends ActionKind> {
   readonly word?: string;
   /** The arrow of an action on a message. It is `open` if the message is still on its way. */
   readonly arrow?: MessageStroke;
-  /** The action as a sentence, without a capital and a period. `code` marks the name of an event or a timer. */
+  /**
+   * The action as a sentence, without a capital and a period. `code` marks the name of an event or
+   * a timer.
+   */
   sentence(action: Action & { readonly kind: Kind }, code: (identifier: string) => string): string;
   /** Like `sentence`, but without the names of processes, which lanes and arrows show. */
   brief(action: Action & { readonly kind: Kind }): string;
@@ -66,8 +69,9 @@ export interface MessageStroke {
 }
 
 /**
- * How each kind of action is shown: in text, pictures, the lab, on slides and in Mermaid. A new kind needs an entry here.
- * Lists have them in this order: repairs after normal actions, and failures last.
+ * How each kind of action is shown: in text, pictures, the lab, on slides and in Mermaid. A new
+ * kind needs an entry here. Lists have them in this order: repairs after normal actions, and
+ * failures last.
  */
 export const actionStyles: { readonly [Kind in ActionKind]: ActionStyle<Kind> } = {
   stimulus: {
@@ -257,15 +261,18 @@ function shownAction({ action, command }: WordedStep): Action {
 }
 
 /**
- * Describes an action as a sentence without a period: `participant1 receives prepare from coordinator`. The protocol may
- * have its own sentence.
+ * Describes an action as a sentence without a period:
+ * `participant1 receives prepare from coordinator`. The protocol may have its own sentence.
  */
 export function actionSentence(step: WordedStep): string {
   const style: ActionStyle<ActionKind> = actionStyles[step.action.kind];
   return step.says ?? style.sentence(shownAction(step), (identifier) => identifier);
 }
 
-/** Starts a sentence about a step with a capital, unless its first word may be an identifier, such as `client1`. */
+/**
+ * Starts a sentence about a step with a capital, unless its first word may be an identifier, such
+ * as `client1`.
+ */
 export function withCapital(sentence: string, action?: Action): string {
   const ids = Object.values(action ?? {}).filter((value) => typeof value === 'string');
   if (ids.some((id) => sentence.startsWith(`${id} `))) return sentence;
@@ -276,7 +283,8 @@ export function withCapital(sentence: string, action?: Action): string {
 }
 
 /**
- * Describes an action without the fields of its message or event: `client1 receives ack from resource1`.
+ * Describes an action without the fields of its message or event:
+ * `client1 receives ack from resource1`.
  *
  * @param code - Marks the name of an event or a timer.
  */
@@ -289,12 +297,18 @@ export function briefActionSentence(
   return says ?? style.sentence(brief, code);
 }
 
-/** Like {@link briefActionSentence}, with the name of an event or a timer in backticks: "client1: event `want`". */
+/**
+ * Like {@link briefActionSentence}, with the name of an event or a timer in backticks: "client1:
+ * event `want`".
+ */
 export function codedActionSentence(step: WordedStep): string {
   return briefActionSentence(step, (identifier) => `\`${identifier}\``);
 }
 
-/** Replaces the ids of processes in a sentence by the names from their looks, and applies the looks' `words`. */
+/**
+ * Replaces the ids of processes in a sentence by the names from their looks, and applies the looks'
+ * `words`.
+ */
 export function withNames(sentence: string, looks: StateLooks): string {
   const { processes } = looks;
   return withWords(sentence, looks).replace(/[\p{L}\p{N}_]+/gu, (word) =>
@@ -302,7 +316,9 @@ export function withNames(sentence: string, looks: StateLooks): string {
   );
 }
 
-/** A text with the `words` of all looks. Only whole words are replaced, so `v1` leaves `v10` alone. */
+/**
+ * A text with the `words` of all looks. Only whole words are replaced, so `v1` leaves `v10` alone.
+ */
 export function withWords(text: string, { processes }: StateLooks): string {
   let said = text;
   for (const [usual, own] of Object.values(processes).flatMap(({ words }) =>
@@ -342,8 +358,9 @@ export function withOtherEvent(action: Action, event: EventData): Action {
 }
 
 /**
- * The text of an action in a chart, without the names of the processes, which lanes and arrows show. An action beside a
- * lane has the sentence of the protocol, if there is one: "participant1 votes yes" is `votes yes` there.
+ * The text of an action in a chart, without the names of the processes, which lanes and arrows
+ * show. An action beside a lane has the sentence of the protocol, if there is one: "participant1
+ * votes yes" is `votes yes` there.
  */
 export function actionText(step: WordedStep): string {
   const { action, says } = step;
@@ -353,7 +370,10 @@ export function actionText(step: WordedStep): string {
   return onOneLine(says.startsWith(subject) ? says.slice(subject.length) : says);
 }
 
-/** A step in a list of the terminal: the sentence of the protocol, or else its label. A message has both, for its fields. */
+/**
+ * A step in a list of the terminal: the sentence of the protocol, or else its label. A message has
+ * both, for its fields.
+ */
 export function stepName(step: WordedStep & Pick<Choice, 'label'>, { arrow }: Glyphs): string {
   const { action, label, says, command } = step;
   const shown = command === undefined ? action : withOtherEvent(action, { type: `"${command}"` });

@@ -117,8 +117,9 @@ export function glyphsFor(unicode: boolean): Glyphs {
 }
 
 /**
- * Breaks a text into lines between its words. A word that is longer than a line is broken behind a comma, another sign or
- * before a capital letter, if it has one. A number with groups of digits, such as `10 340 352`, is one word.
+ * Breaks a text into lines between its words. A word that is longer than a line is broken behind a
+ * comma, another sign or before a capital letter, if it has one. A number with groups of digits,
+ * such as `10 340 352`, is one word.
  *
  * @param width - The maximum width of a line, at least that of two characters.
  * @param measure - The width of a text, by default in columns.
@@ -182,7 +183,8 @@ export function hang(first: string, text: string, columns: number): readonly str
 }
 
 /**
- * Lists items in lines with a hanging indent, separated by `; `. An item is broken only if it is longer than a line.
+ * Lists items in lines with a hanging indent, separated by `; `. An item is broken only if it is
+ * longer than a line.
  */
 export function hangItems(
   first: string,
@@ -223,8 +225,8 @@ export function widthOf(text: string): number {
 }
 
 /**
- * A text on one line. Control characters, such as a line break, the start of a color or a change of the text's direction,
- * are written as escapes.
+ * A text on one line. Control characters, such as a line break, the start of a color or a change of
+ * the text's direction, are written as escapes.
  *
  * Source: Unicode Standard Annex 9, "Unicode Bidirectional Algorithm", section 2.
  */
@@ -245,12 +247,15 @@ export function inReadingOrder(text: string): string {
 const colorCode = String.raw`\u001b\[(?:[12]|22|3[123]|39)m`;
 const obeyedByTerminal = /[\p{Cc}\p{Bidi_Control}\u2028\u2029]/u.source;
 const colorOrObeyed = new RegExp(`${colorCode}|(?!\\n)${obeyedByTerminal}`, 'gu');
-/** Matches what GitHub Actions would run as a command in a job's output: `::` at the start of a line, and `##[` anywhere. */
+/**
+ * Matches what GitHub Actions would run as a command in a job's output: `::` at the start of a
+ * line, and `##[` anywhere.
+ */
 const workflowCommand = /^([^\S\n]*):(?=:)|#(?=#\[)/gm;
 
 /**
- * Escapes the control characters and GitHub workflow commands in a text of several lines, so that a user's names can't
- * change the window's title, hide other lines or annotate a job.
+ * Escapes the control characters and GitHub workflow commands in a text of several lines, so that a
+ * user's names can't change the window's title, hide other lines or annotate a job.
  *
  * @param isColored - Whether the text has the colors of a palette. They are kept.
  *
@@ -285,7 +290,8 @@ export function padded(text: string, width: number): string {
 }
 
 /**
- * Shortens a text to a width. A number at its end, which distinguishes processes, is kept if there is room.
+ * Shortens a text to a width. A number at its end, which distinguishes processes, is kept if there
+ * is room.
  *
  * @param width - The width in columns, enough for `cut`.
  * @param cut - The sign in place of the omitted part, such as `…`.
@@ -400,17 +406,22 @@ export function durationText(seconds: number): string {
   return `${Math.floor(whole / 3600)} h ${Math.floor((whole % 3600) / 60)} min`;
 }
 
-/** Escapes a text for a quoted string of Graphviz, in which a backslash begins an escape and an ampersand an entity. */
+/**
+ * Escapes a text for a quoted string of Graphviz, in which a backslash begins an escape and an
+ * ampersand an entity.
+ */
 export function dotText(text: string): string {
   return onOneLine(text).replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('&', '&amp;');
 }
 
-/** Emphasis in Mermaid, as in Markdown: a star beside a word, and an underscore at one end of it. */
+/**
+ * Emphasis in Mermaid, as in Markdown: a star beside a word, and an underscore at one end of it.
+ */
 const emphasis = /\*+(?=\S)|(?<=\S)\*+|(?<![\p{L}\p{N}])_+|_+(?![\p{L}\p{N}])/gu;
 
 /**
- * Escapes a text for Mermaid, so that it contains no comment, entity, tag, directive, emphasis or formula. Syntax is
- * written as entities, such as `#59;` for a semicolon.
+ * Escapes a text for Mermaid, so that it contains no comment, entity, tag, directive, emphasis or
+ * formula. Syntax is written as entities, such as `#59;` for a semicolon.
  */
 export function mermaidText(text: string): string {
   return onOneLine(text)
@@ -424,7 +435,10 @@ function mermaidEntity(character: string): string {
   return `#${character.codePointAt(0)};`;
 }
 
-/** Syntax of state diagrams only: the end of a text, a list, a link, and the direction of the diagram. */
+/**
+ * Syntax of state diagrams only: the end of a text, a list, a link, and the direction of the
+ * diagram.
+ */
 const syntax = /[:"]|^[-+](?=\s)|\](?=\()|d(?=irection\s+(?:TB|BT|RL|LR))/gi;
 
 /** Texts for a state diagram, one below the other. Long texts are wrapped. */
@@ -439,8 +453,8 @@ export function mermaidStateText(texts: readonly string[], columns: number): str
 export type Text = string | Iterable<string>;
 
 /**
- * An object as JSON with a line for each field and each item of a list, so that two files can be compared line by line.
- * Ends with a line break.
+ * An object as JSON with a line for each field and each item of a list, so that two files can be
+ * compared line by line. Ends with a line break.
  */
 export function* jsonLines(object: object): Iterable<string> {
   const isOpen = (value: unknown, level: number) =>
@@ -451,10 +465,12 @@ export function* jsonLines(object: object): Iterable<string> {
 
 /** A value as indented JSON. Ends with a line break. */
 export function* jsonText(value: unknown): Iterable<string> {
-  // The depth to which JSON is written piece by piece. It reaches the steps of the traces in a check's result.
+  // The depth to which JSON is written piece by piece. It reaches the steps of the traces in a
+  // check's result.
   const levelsInParts = 5;
   yield* jsonParts(value, (one, level) => {
-    // JSON escapes line breaks in strings, so every line break here starts a line that needs the indent.
+    // JSON escapes line breaks in strings, so every line break here starts a line that needs the
+    // indent.
     const indent = `\n${'  '.repeat(level)}`;
     return level < levelsInParts ? undefined : textOf(one, 2).replaceAll('\n', indent);
   });
@@ -495,7 +511,10 @@ function* jsonParts(
   yield `${indent}${isList ? ']' : '}'}`;
 }
 
-/** The sections of a report that aren't empty, with an empty line between them. No line break at the end. */
+/**
+ * The sections of a report that aren't empty, with an empty line between them. No line break at the
+ * end.
+ */
 export function sectionsText(sections: readonly (readonly string[])[]): string {
   const full = sections.filter((lines) => lines.length > 0);
   return full.map((lines) => lines.join('\n')).join('\n\n');

@@ -35,22 +35,29 @@ export interface Notation {
   readonly whole: (value: ChangedValue) => string;
   /** Writes the changes inside a value. */
   readonly inside: (value: ChangedValue, changes: readonly InsideChange[]) => readonly string[];
-  /** Where space is short: the columns for each change of a long list. Other long values are then left out. */
+  /**
+   * Where space is short: the columns for each change of a long list. Other long values are then
+   * left out.
+   */
   readonly briefWidth?: number | undefined;
   /** The maximum number of changes to list for one value. The rest is counted. 6 by default. */
   readonly changesMax?: number;
 }
 
-/** If a value has more changes than this, similar changes are merged. Where space is short, the length of the list replaces them. */
+/**
+ * If a value has more changes than this, similar changes are merged. Where space is short, the
+ * length of the list replaces them.
+ */
 const unmergedMax = 3;
 
 /** The {@link Notation.changesMax} for the parts of a value that a property read. */
 const readChangesMax = 40;
 
 /**
- * Words a changed value. This is the only rule that shortens one: a short value is written as a whole, and a long one
- * by the changes inside it, because long values often begin alike. The same change in several entries is merged, as in
- * `servers.{1,2}.term=2`, and what is still too much is counted.
+ * Words a changed value. This is the only rule that shortens one: a short value is written as a
+ * whole, and a long one by the changes inside it, because long values often begin alike. The same
+ * change in several entries is merged, as in `servers.{1,2}.term=2`, and what is still too much is
+ * counted.
  *
  * @param inside - The changes to tell, if not all.
  */
@@ -81,7 +88,8 @@ function innerChanges({ before, after }: ChangedValue): readonly InsideChange[] 
 }
 
 /**
- * Words a changed value of which a property read some paths. The changes along these paths are never left out for their length.
+ * Words a changed value of which a property read some paths. The changes along these paths are
+ * never left out for their length.
  */
 export function readValueTexts(value: ChangedValue, paths: readonly KeyPath[], notation: Notation) {
   const unlimited = { ...notation, briefWidth: undefined };
@@ -110,18 +118,26 @@ export function readValueTexts(value: ChangedValue, paths: readonly KeyPath[], n
 function pathsBelow(paths: readonly KeyPath[], key: string): readonly KeyPath[] {
   return paths.flatMap((path) => {
     const [first, ...rest] = path;
-    // A Set or a Map has a different shape as JSON than the property saw, so its whole value counts as read.
+    // A Set or a Map has a different shape as JSON than the property saw, so its whole value counts
+    // as read.
     if (first === undefined || (first === null && !/^\d+$/.test(key))) return [[]];
-    // The path of a change joins its keys with dots, so a key that contains a dot looks like two keys.
+    // The path of a change joins its keys with dots, so a key that contains a dot looks like two
+    // keys.
     if (first?.startsWith(`${key}.`)) return [[first.slice(key.length + 1), ...rest]];
     return first === null || first === key ? [rest] : [];
   });
 }
 
-/** A value that is wider than this many columns is printed without the fields that the property didn't read. */
+/**
+ * A value that is wider than this many columns is printed without the fields that the property
+ * didn't read.
+ */
 const wholeWidthMax = 64;
 
-/** A long value with `...` for the fields that are not on these paths, so that shortening its text spares the others. */
+/**
+ * A long value with `...` for the fields that are not on these paths, so that shortening its text
+ * spares the others.
+ */
 export function partsRead(value: unknown, paths: readonly KeyPath[]): unknown {
   const kept = (part: unknown, below: readonly KeyPath[]): unknown => {
     if (Array.isArray(part)) return part.map((item, at) => kept(item, pathsBelow(below, `${at}`)));
@@ -149,7 +165,10 @@ function mergedTexts(name: string, texts: readonly string[]): readonly string[] 
   });
 }
 
-/** The changes inside a value: `seat.owner=ada`, `seat.owner removed`, and for the items of a list `log+=7`, `log+=7 at 0` and `log-=7`. */
+/**
+ * The changes inside a value: `seat.owner=ada`, `seat.owner removed`, and for the items of a list
+ * `log+=7`, `log+=7 at 0` and `log-=7`.
+ */
 export function assignmentTexts(
   { path: name, after }: ChangedValue,
   inside: readonly InsideChange[],
@@ -172,7 +191,8 @@ export function assignmentTexts(
 }
 
 /**
- * A text with a value in at most `width` columns. If it is too long, it loses its quotes, and then its middle.
+ * A text with a value in at most `width` columns. If it is too long, it loses its quotes, and then
+ * its middle.
  *
  * @param quotedWidth - A longer text loses its quotes even if it fits.
  */
@@ -206,7 +226,8 @@ export interface RankedText {
  * Chooses the texts that fit, the highest rank first.
  *
  * @param room - In the unit of `measure`.
- * @param measure - The room that some texts take together. By default, their columns with `, ` between them.
+ * @param measure - The room that some texts take together. By default, their columns with `, `
+ *   between them.
  */
 export function fitting<Item extends RankedText>(
   items: readonly Item[],
@@ -233,7 +254,8 @@ export interface InsideChange {
 }
 
 /**
- * The innermost changes between two lists or two records. Items that only move along in a list haven't changed.
+ * The innermost changes between two lists or two records. Items that only move along in a list
+ * haven't changed.
  *
  * @returns undefined if the values are not two lists or two records.
  */
@@ -262,7 +284,8 @@ export function changesInside(
 const alignedMax = 100;
 
 /**
- * The fewest items to remove and to insert to get from one list to another: those outside a longest common subsequence.
+ * The fewest items to remove and to insert to get from one list to another: those outside a longest
+ * common subsequence.
  *
  * @returns Undefined if a comparison index by index finds as few changes.
  */

@@ -1,4 +1,6 @@
-/** The functions of `node:fs` that write files. They are passed in, as this layer does not use Node. */
+/**
+ * The functions of `node:fs` that write files. They are passed in, as this layer does not use Node.
+ */
 interface Disk {
   readonly accessSync: (path: string, mode: number) => void;
   readonly chmodSync: (path: string, mode: number) => void;
@@ -25,9 +27,9 @@ interface Disk {
 /**
  * Writes a file completely or, if that fails, leaves the old one unchanged.
  *
- * The content is written next to the file and then moved there. A replaced file keeps its owner, its permissions and the
- * symbolic links to it. Pipes and devices, such as `/dev/stdout`, are written to directly, and so are files in folders
- * without write access.
+ * The content is written next to the file and then moved there. A replaced file keeps its owner,
+ * its permissions and the symbolic links to it. Pipes and devices, such as `/dev/stdout`, are
+ * written to directly, and so are files in folders without write access.
  *
  * @param content - The text, or its parts if it is too long for one string.
  * @param disk - `node:fs`.
@@ -114,7 +116,8 @@ interface FolderDisk {
 /**
  * Makes a folder and its parents.
  *
- * The `recursive` option of Node never returns in file systems without write access, such as `/proc`.
+ * The `recursive` option of Node never returns in file systems without write access, such as
+ * `/proc`.
  *
  * @throws What `mkdirSync` throws when the folder cannot be made.
  * @internal
@@ -153,7 +156,8 @@ interface BackupDisk extends Pick<Disk, 'copyFileSync' | 'existsSync' | 'statSyn
 }
 
 /**
- * Copies a JSON file to {@link backupFolder} if a new text would change it. Nothing tells whether a saved trace was edited.
+ * Copies a JSON file to {@link backupFolder} if a new text would change it. Nothing tells whether a
+ * saved trace was edited.
  *
  * @param next - Returns the new text.
  * @returns The path of the copy. Undefined if none is needed.

@@ -59,7 +59,10 @@ export function chaosCounts(
 /** The share of a run at its end that has no faults, so that the protocol can recover. */
 const calmShare = 0.15;
 
-/** Spreads faults evenly over a run, each at a random time within its part, and chooses whom they affect. */
+/**
+ * Spreads faults evenly over a run, each at a random time within its part, and chooses whom they
+ * affect.
+ */
 export function planChaos(
   model: Model,
   counts: ReadonlyMap<ChaosKind, number>,

@@ -12,11 +12,15 @@ export type FromChild =
 /** What the program that started a process tells it. */
 export type ToChild =
   | { readonly kind: 'frame'; readonly frame: TransportFrame }
-  /** Asks the process to take one of the stimuli that are possible at that step. `fraction` selects it. */
+  /**
+   * Asks the process to take one of the stimuli that are possible at that step. `fraction` selects
+   * it.
+   */
   | { readonly kind: 'choice'; readonly fraction: number };
 
 /**
- * Runs a process in this program, which `runProtocol` has started. Its messages go to that program, which delivers them.
+ * Runs a process in this program, which `runProtocol` has started. Its messages go to that program,
+ * which delivers them.
  *
  * @returns Never resolves: the program that started this one ends it.
  */

@@ -10,7 +10,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 /** Releases a lock. */
 export type Unlock = () => Promise<void>;
 
-/** The maximum number of attempts to take a lock. Programs that start at the same moment see each other and all back off, so they retry after different delays. */
+/**
+ * The maximum number of attempts to take a lock. Programs that start at the same moment see each
+ * other and all back off, so they retry after different delays.
+ */
 const attemptsMax = 4;
 const pauseMsMax = 40;
 
@@ -18,10 +21,12 @@ const pauseMsMax = 40;
 const addressBytesMax = 103;
 
 /**
- * Locks a file against all programs on this machine, including this one and those in other containers.
+ * Locks a file against all programs on this machine, including this one and those in other
+ * containers.
  *
- * Node has no `flock`, and a file with a process id outlives its process. A listening socket doesn't: the system closes it
- * however its program ends. So the holder listens on a socket beside the file, and others try to connect to it.
+ * Node has no `flock`, and a file with a process id outlives its process. A listening socket
+ * doesn't: the system closes it however its program ends. So the holder listens on a socket beside
+ * the file, and others try to connect to it.
  *
  * @param path - Absolute, without symbolic links.
  * @returns Undefined if the file is locked already.
@@ -35,7 +40,10 @@ export async function lockFile(path: string): Promise<Unlock | undefined> {
   }
 }
 
-/** Locks a file with a Unix socket. Each program first creates its own socket and then looks for others, so of any two, at least one sees the other. */
+/**
+ * Locks a file with a Unix socket. Each program first creates its own socket and then looks for
+ * others, so of any two, at least one sees the other.
+ */
 async function lockBySocket(path: string): Promise<Unlock | undefined> {
   const prefix = `.lock-${shortHash(basename(path))}-`;
   const own = prefix + randomBytes(4).toString('hex');
@@ -43,7 +51,8 @@ async function lockBySocket(path: string): Promise<Unlock | undefined> {
   let server: Server | undefined;
   const unlock = async () => {
     if (server !== undefined) await closed(server);
-    // Remove the socket by its real path. Node would use the short address, which is no longer valid.
+    // Remove the socket by its real path. Node would use the short address, which is no longer
+    // valid.
     await rm(join(dirname(path), own), { force: true });
   };
   try {
@@ -67,8 +76,9 @@ async function lockBySocket(path: string): Promise<Unlock | undefined> {
 }
 
 /**
- * A path to a folder that is short enough for the address of a socket in it. The path is valid until `release`.
- * The socket itself stays in the folder: programs that share a log may not share a temporary folder.
+ * A path to a folder that is short enough for the address of a socket in it. The path is valid
+ * until `release`. The socket itself stays in the folder: programs that share a log may not share a
+ * temporary folder.
  */
 async function shortPathTo(folder: string, socket: string) {
   const fits = (at: string) => Buffer.byteLength(join(at, socket)) <= addressBytesMax;
@@ -97,7 +107,8 @@ async function lockByPipe(path: string): Promise<Unlock | undefined> {
 
 async function listening(path: string): Promise<Server> {
   const server = createServer((socket) => socket.destroy()).unref();
-  // Without `exclusive`, the workers of Node's cluster module would leave the socket to their primary.
+  // Without `exclusive`, the workers of Node's cluster module would leave the socket to their
+  // primary.
   await once(server.listen({ path, exclusive: true, writableAll: true }), 'listening');
   return server;
 }
@@ -106,7 +117,9 @@ function closed(server: Server): Promise<void> {
   return new Promise((resolve) => server.close(() => resolve()));
 }
 
-/** Whether a program listens on a socket. The system also answers for one that is busy or suspended. */
+/**
+ * Whether a program listens on a socket. The system also answers for one that is busy or suspended.
+ */
 function isHeld(path: string): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect(path, () => {

@@ -24,7 +24,8 @@ const fixes: readonly (readonly [cause: RegExp, fix: string])[] = [
 ];
 
 /**
- * The fix for a permission, a limit of an account, or credentials that a NATS server has refused. Undefined for other errors.
+ * The fix for a permission, a limit of an account, or credentials that a NATS server has refused.
+ * Undefined for other errors.
  *
  * @param subjects - What the client needs to be allowed, such as `raft.>`.
  */

@@ -30,7 +30,9 @@ interface NatsMessage {
 export interface NatsOptions {
   /** Made by `connect({ servers })` of `@nats-io/transport-node`. You close it. */
   readonly connection: NatsConnection;
-  /** The first part of the subjects, such as `raft`. Each process receives at `<subject>.<process>`. */
+  /**
+   * The first part of the subjects, such as `raft`. Each process receives at `<subject>.<process>`.
+   */
   readonly subject: string;
 }
 
@@ -45,13 +47,17 @@ const payloadBytesDefault = 1024 * 1024;
 /** The bytes that are reserved in a message for the id of the protocol. */
 const protocolBytesMax = 100;
 const askEveryMs = 1000;
-/** After this long without an answer, the connection to the server is replaced, because the network may have dropped it silently. */
+/**
+ * After this long without an answer, the connection to the server is replaced, because the network
+ * may have dropped it silently.
+ */
 const silentMsMax = 2500;
 
 /**
- * Connects processes over a NATS server. While the server is down, messages are lost, and `runProcess` repeats them if
- * the protocol needs them. A process ends with `FL703` when its connection is closed or its subscription is refused. What
- * else the server refuses is a warning, `FL707`.
+ * Connects processes over a NATS server. While the server is down, messages are lost, and
+ * `runProcess` repeats them if the protocol needs them. A process ends with `FL703` when its
+ * connection is closed or its subscription is refused. What else the server refuses is a warning,
+ * `FL707`.
  */
 export function natsTransport({ connection, subject }: NatsOptions): Transport {
   let subscription: ReturnType<NatsConnection['subscribe']> | undefined;
@@ -89,7 +95,8 @@ export function natsTransport({ connection, subject }: NatsOptions): Transport {
           // Other users of the connection have other subjects.
           const about = (error as { readonly subject?: string } | undefined)?.subject;
           if (error === undefined || about?.startsWith(`${subject}.`) === false) continue;
-          // A refused subscription to this process's subject is reported by the subscription itself.
+          // A refused subscription to this process's subject is reported by the subscription
+          // itself.
           if (about !== `${subject}.${process}` || !/subscription/i.test(error.message))
             user?.report(refusal('FL707', error));
         }
@@ -153,7 +160,8 @@ async function requireAnswer(connection: NatsConnection): Promise<void> {
     // `setImmediate` lets a busy program read a waiting answer before it declares a timeout.
     timer = setTimeout(() => setImmediate(resolve, false), silentMsMax);
   });
-  // A failed flush counts as an answer, because it only means that the client is already reconnecting.
+  // A failed flush counts as an answer, because it only means that the client is already
+  // reconnecting.
   const answer = connection.flush().then(
     () => true,
     () => true,

@@ -8,7 +8,10 @@ const longMs = 1000;
 
 /** A timer of a chart. */
 interface RunningTimer {
-  /** The key under which the timer's deadline is stored. The id isn't enough, because the timers of two actors can share it. */
+  /**
+   * The key under which the timer's deadline is stored. The id isn't enough, because the timers of
+   * two actors can share it.
+   */
   readonly key: string;
   /** When the timer expires, in milliseconds since the program started, and since 1970. */
   readonly overAt: number;
@@ -30,14 +33,18 @@ export class ProcessTimers {
 
   /**
    * @param onOver - Called when a timer is over. {@link stop} then removes it.
-   * @param onLong - Called when {@link takeDeadlines} has a new deadline. Undefined if timers begin anew after a restart.
+   * @param onLong - Called when {@link takeDeadlines} has a new deadline. Undefined if timers begin
+   *   anew after a restart.
    */
   constructor(onOver: (name: string) => void, onLong: (() => void) | undefined) {
     this.#onOver = onOver;
     this.#onLong = onLong;
   }
 
-  /** Gives the timers that start before {@link endRecovery} the deadlines that they had before the crash. */
+  /**
+   * Gives the timers that start before {@link endRecovery} the deadlines that they had before the
+   * crash.
+   */
   recover(deadlines: Deadlines): void {
     if (this.#onLong !== undefined) this.#before = deadlines;
     this.#areDeadlinesNew = Object.keys(deadlines).length > 0;
@@ -116,7 +123,8 @@ export class ProcessTimers {
   #wait(name: string, timer: RunningTimer, partMs = timeoutMsMax): void {
     const leftMs = timer.overAt - performance.now();
     const end = () => {
-      // Node's timers can fire a millisecond early, and a chart may compare its clock with a deadline.
+      // Node's timers can fire a millisecond early, and a chart may compare its clock with a
+      // deadline.
       if (leftMs <= partMs) {
         const isEarly = performance.now() < timer.overAt && Date.now() < timer.deadline;
         return isEarly ? this.#wait(name, timer) : this.#end(name, timer);

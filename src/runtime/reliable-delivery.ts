@@ -9,7 +9,10 @@ interface LastReceived {
   readonly number: number;
 }
 
-/** What has changed since the last record. A process stores it with the steps that sent and received the messages. */
+/**
+ * What has changed since the last record. A process stores it with the steps that sent and received
+ * the messages.
+ */
 export interface DeliveryChange {
   readonly outbox: string;
   /** The new messages, by receiver, and the number of the first of them. */
@@ -19,7 +22,10 @@ export interface DeliveryChange {
   /** The number of the first unacknowledged message, by receiver. */
   readonly first: Readonly<Record<ProcessId, number>>;
   readonly received: Readonly<Record<ProcessId, LastReceived>>;
-  /** The last messages received from these senders' earlier outboxes, which they used before they lost their storage. */
+  /**
+   * The last messages received from these senders' earlier outboxes, which they used before they
+   * lost their storage.
+   */
   readonly receivedEarlier?: Readonly<Record<ProcessId, readonly LastReceived[]>>;
 }
 
@@ -42,20 +48,28 @@ interface Unacknowledged {
   bytes: number;
   /** How many messages at the end of the queue aren't stored yet. */
   newCount: number;
-  /** The number of the first message as the storage has it, while a postponed message isn't stored yet. */
+  /**
+   * The number of the first message as the storage has it, while a postponed message isn't stored
+   * yet.
+   */
   storedFirst: number | undefined;
 }
 
 /** The limit on the messages and bytes that are resent to one receiver at once. */
 const window = { messages: 1000, bytes: 1024 * 1024 };
-/** The number of outboxes that are remembered for each sender. A sender without storage gets a new outbox at each start, and frames from its earlier outboxes can still arrive. */
+/**
+ * The number of outboxes that are remembered for each sender. A sender without storage gets a new
+ * outbox at each start, and frames from its earlier outboxes can still arrive.
+ */
 const outboxesMax = 1000;
 
 /**
- * Delivers each message exactly once and in order over a transport that may lose, repeat and reorder frames.
+ * Delivers each message exactly once and in order over a transport that may lose, repeat and
+ * reorder frames.
  *
- * The sender numbers its messages and resends them until they are acknowledged. The receiver accepts only the next
- * number. If both store their changes together with their steps, crashes don't matter either.
+ * The sender numbers its messages and resends them until they are acknowledged. The receiver
+ * accepts only the next number. If both store their changes together with their steps, crashes
+ * don't matter either.
  */
 export class ReliableDelivery {
   #outbox: string;
@@ -130,7 +144,10 @@ export class ReliableDelivery {
     };
   }
 
-  /** The receivers whose queues of unacknowledged messages have reached the limit. They get no further messages. */
+  /**
+   * The receivers whose queues of unacknowledged messages have reached the limit. They get no
+   * further messages.
+   */
   get fullReceivers(): readonly ProcessId[] {
     const full: ProcessId[] = [];
     for (const [to, { messages, bytes }] of this.#sent) {
@@ -162,7 +179,8 @@ export class ReliableDelivery {
   }
 
   /**
-   * Moves a message that the transport can't carry to the end of its queue, so that it doesn't block the others.
+   * Moves a message that the transport can't carry to the end of its queue, so that it doesn't
+   * block the others.
    *
    * @returns Whether it was the first one, and there are others.
    */
@@ -190,23 +208,28 @@ export class ReliableDelivery {
   }
 
   /**
-   * Registers a message. It will be acknowledged, also if it was received before: that acknowledgment may be lost.
+   * Registers a message. It will be acknowledged, also if it was received before: that
+   * acknowledgment may be lost.
    *
-   * @returns Whether it is the next one of its outbox. If not, it was received before, or an earlier one is missing.
+   * @returns Whether it is the next one of its outbox. If not, it was received before, or an
+   *   earlier one is missing.
    */
   receive({ from, delivery }: TransportFrame): boolean {
     if (delivery?.number === undefined) return false;
     const { outbox, number, first = 1 } = delivery;
     this.#toAcknowledge.set(outbox, from);
     const last = this.#received.get(from)?.find((one) => one.outbox === outbox);
-    // Messages before `first` were already acknowledged, perhaps before this process restarted without storage.
+    // Messages before `first` were already acknowledged, perhaps before this process restarted
+    // without storage.
     if (number !== Math.max((last?.number ?? 0) + 1, first)) return false;
     this.#remember(from, { outbox, number });
     this.#newlyReceived.set(outbox, from);
     return true;
   }
 
-  /** The acknowledgments of everything received since the last call, and of what was received again. */
+  /**
+   * The acknowledgments of everything received since the last call, and of what was received again.
+   */
   takeAcknowledgments(from: ProcessId): readonly TransportFrame[] {
     const frames = [...this.#toAcknowledge].flatMap(([outbox, to]): readonly TransportFrame[] => {
       const last = this.#received.get(to)?.find((one) => one.outbox === outbox);

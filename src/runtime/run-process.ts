@@ -38,23 +38,32 @@ export interface RunOptions extends Pick<ModelChoices, 'size' | 'parameters' | '
   /** The chart's input. Default: the first one that the protocol declares. */
   readonly input?: Context;
   /**
-   * The value of the event `faultline.nonce`, which a chart with a transition for it gets after each start. Default: a
-   * random one. With `false`, the chart doesn't get the event.
+   * The value of the event `faultline.nonce`, which a chart with a transition for it gets after
+   * each start. Default: a random one. With `false`, the chart doesn't get the event.
    */
   readonly nonce?: string | false;
   /** Delays in milliseconds by name. They replace those of the chart, whose unit may be ticks. */
   readonly delays?: Readonly<Record<string, number | (() => number)>>;
   /** Changes the delay of each timer when it starts, for example by a random part. */
   readonly delayOf?: (timer: string, delayMs: number) => number;
-  /** The clock of a process in a timed protocol, if `delayOf` changes the pace of its timers. Default: `Date.now`. @internal */
+  /**
+   * The clock of a process in a timed protocol, if `delayOf` changes the pace of its timers.
+   * Default: `Date.now`. @internal
+   */
   readonly now?: () => number;
-  /** Whether a message has the fields that the chart reads. Invalid messages are dropped. By default, all are valid. */
+  /**
+   * Whether a message has the fields that the chart reads. Invalid messages are dropped. By
+   * default, all are valid.
+   */
   readonly isValid?: (message: EventData) => boolean;
-  /** The maximum number of messages that wait to be handled. Further ones are dropped, and resent later. */
+  /**
+   * The maximum number of messages that wait to be handled. Further ones are dropped, and resent
+   * later.
+   */
   readonly waitingMax?: number;
   /**
-   * How much may wait for a process that is down: 100,000 messages and 64 MiB by default. After that, `send` rejects
-   * events that would send it more, and such timers wait.
+   * How much may wait for a process that is down: 100,000 messages and 64 MiB by default. After
+   * that, `send` rejects events that would send it more, and such timers wait.
    */
   readonly undeliveredMax?: Partial<WaitingLimit>;
   /** Receives what happens: after it is durable, and before its messages are sent. */
@@ -69,15 +78,16 @@ export interface RunningProcess {
   /**
    * Sends the chart an event from the environment.
    *
-   * @returns Resolves when the step is durable and its messages are on their way. Rejects if the process stops before,
-   * or with `FL708` if too much waits for a receiver. Then the process has not taken the step, and goes on.
+   * @returns Resolves when the step is durable and its messages are on their way. Rejects if the
+   *   process stops before, or with `FL708` if too much waits for a receiver. Then the process has
+   *   not taken the step, and goes on.
    */
   send(event: EventData): Promise<void>;
   /** Stops the process as a crash would. It can be started again with the same storage. */
   stop(): Promise<void>;
   /**
-   * Resolves when the process is stopped. Rejects if its chart or its storage fails. If you don't handle that, it ends the
-   * program with the error and exit code 1.
+   * Resolves when the process is stopped. Rejects if its chart or its storage fails. If you don't
+   * handle that, it ends the program with the error and exit code 1.
    */
   readonly ended: Promise<void>;
 }
@@ -99,11 +109,12 @@ const reportEveryMs = 60_000;
 /**
  * Runs one process of a protocol: the checked chart, with real timers, messages and storage.
  *
- * Each step's durable data is stored before any of its messages is sent, and a process that starts again receives it as
- * `input.recovered`. If the protocol's network doesn't lose messages, each one is delivered exactly once, in order.
+ * Each step's durable data is stored before any of its messages is sent, and a process that starts
+ * again receives it as `input.recovered`. If the protocol's network doesn't lose messages, each one
+ * is delivered exactly once, in order.
  *
- * @throws FaultlineError `FL701` for an unknown process or missing storage; `FL702` for a log that can't be read or is
- * that of another process; `FL703` if the process is running already.
+ * @throws FaultlineError `FL701` for an unknown process or missing storage; `FL702` for a log that
+ *   can't be read or is that of another process; `FL703` if the process is running already.
  */
 export function runProcess(options: RunOptions): Promise<RunningProcess> {
   return startProcess(options);
@@ -143,7 +154,9 @@ export async function startProcess(
 
 /** A step that waits for its turn. */
 interface Step {
-  /** Takes the step. Returns what to log; null for an unlogged step, undefined if nothing happens. */
+  /**
+   * Takes the step. Returns what to log; null for an unlogged step, undefined if nothing happens.
+   */
   readonly take: () => LoggedEvent | null | undefined;
   readonly done?: () => void;
   readonly failed?: (error: unknown) => void;
@@ -164,7 +177,10 @@ class Running implements RunningProcess {
   #isCommitting = false;
   /** Whether the chart takes a step that this class has caused. */
   #isTaking = false;
-  /** The time of the current step in a timed protocol. As in a check, it is the same for the whole step. */
+  /**
+   * The time of the current step in a timed protocol. As in a check, it is the same for the whole
+   * step.
+   */
   #now: number | undefined;
   #isStopped = false;
   #stopping: Promise<void> | undefined;
@@ -198,7 +214,8 @@ class Running implements RunningProcess {
     this.#isReliable = loss === undefined && delivery !== 'keeps';
     const undeliveredMax = { ...defaultUndeliveredMax, ...options.undeliveredMax };
     this.#delivery = new ReliableDelivery(randomUUID(), undeliveredMax);
-    // Deadlines only survive a restart if timers may fire at any moment. Other protocols rely on full delays.
+    // Deadlines only survive a restart if timers may fire at any moment. Other protocols rely on
+    // full delays.
     const keepsTime = options.storage !== undefined && model.time.timeouts === 'nondeterministic';
     this.#timers = new ProcessTimers(
       (name) => void this.#enqueue(() => this.#fire(name)).catch(() => undefined),
@@ -219,7 +236,8 @@ class Running implements RunningProcess {
 
   async start(): Promise<void> {
     const { transport } = this.#options;
-    // The transport starts first, so that a process that is started twice fails here, before it touches the storage.
+    // The transport starts first, so that a process that is started twice fails here, before it
+    // touches the storage.
     await transport.start(
       this.id,
       (frame) => {
@@ -335,7 +353,8 @@ class Running implements RunningProcess {
 
   /** Ends the process with an error. */
   #fail(error: unknown): void {
-    // Until the process is ready, no caller holds its promise, so `runProcess` throws the error instead.
+    // Until the process is ready, no caller holds its promise, so `runProcess` throws the error
+    // instead.
     if (this.#isReady) this.#end?.reject(error);
     else this.#startError ??= error;
     this.stop().catch(() => undefined);
@@ -392,7 +411,8 @@ class Running implements RunningProcess {
           for (const { failed } of steps) failed?.(this.#stoppedError());
           return;
         }
-        // A message is logged before it can arrive anywhere, so a common log has causes before effects.
+        // A message is logged before it can arrive anywhere, so a common log has causes before
+        // effects.
         for (const event of events) {
           this.#options.onEvent?.(record === undefined ? event : { ...event, record });
         }
@@ -424,7 +444,10 @@ class Running implements RunningProcess {
     this.#startTimers();
   }
 
-  /** Lets the chart react. Data that it changes in place would be lost at a restart: the error says so, as `check` does. */
+  /**
+   * Lets the chart react. Data that it changes in place would be lost at a restart: the error says
+   * so, as `check` does.
+   */
   #react(event: EventData, react: () => void): void {
     const isFirst = event.type === startType;
     const from = isFirst ? undefined : { snapshot: this.#chart.snapshot };
@@ -457,7 +480,10 @@ class Running implements RunningProcess {
     }
   }
 
-  /** Rejects a message that is too large for the transport, which would be resent forever. Its step isn't stored, so nothing is lost. */
+  /**
+   * Rejects a message that is too large for the transport, which would be resent forever. Its step
+   * isn't stored, so nothing is lost.
+   */
   #requireSize({ to, message, delivery }: TransportFrame): void {
     const { frameBytesMax } = this.#options.transport;
     if (frameBytesMax === undefined) return;
@@ -474,7 +500,8 @@ class Running implements RunningProcess {
   #store(happened: readonly LoggedEvent[]): Promise<number | undefined> {
     return this.#log.store({
       durable: durablePart(this.#chart.state.context as Context, this.#declaration.durable),
-      // Events are stored only to complete the log of the run after a crash, so they aren't needed without a log.
+      // Events are stored only to complete the log of the run after a crash, so they aren't needed
+      // without a log.
       events: this.#options.onEvent === undefined ? [] : happened,
       delivery: this.#isReliable ? this.#delivery : undefined,
       deadlines: this.#timers.takeDeadlines(),
@@ -500,7 +527,8 @@ class Running implements RunningProcess {
     this.#steps.push({
       take: () => {
         if (this.#isReliable) {
-          // Don't accept a message whose step would send to a receiver that is down and has a full queue. The sender will resend it. If that receiver is up, there will soon be room.
+          // Don't accept a message whose step would send to a receiver that is down and has a full
+          // queue. The sender will resend it. If that receiver is up, there will soon be room.
           const full = this.#fullReceiverOn(event);
           if (full !== undefined && !this.#isUp(full)) return undefined;
           if (!this.#delivery.receive(frame)) return undefined;
@@ -517,7 +545,10 @@ class Running implements RunningProcess {
     return performance.now() - (this.#heardMs.get(process) ?? -Infinity) < silentMsMax;
   }
 
-  /** A receiver with a full queue to which the chart would send something on this event, if there is one. */
+  /**
+   * A receiver with a full queue to which the chart would send something on this event, if there is
+   * one.
+   */
   #fullReceiverOn(event: EventData): ProcessId | undefined {
     const full = this.#delivery.fullReceivers;
     if (full.length === 0) return undefined;
@@ -533,7 +564,10 @@ class Running implements RunningProcess {
     return isHeard && (this.#options.isValid?.(event) ?? true);
   }
 
-  /** Moves a message that the transport can't carry behind the others, so that it doesn't block them. */
+  /**
+   * Moves a message that the transport can't carry behind the others, so that it doesn't block
+   * them.
+   */
   #postpone(frame: TransportFrame): void {
     const take = () => {
       this.#delivery.postpone(frame);
@@ -563,7 +597,10 @@ class Running implements RunningProcess {
     }, delayMs);
   }
 
-  /** Starts a real timer for each one that the chart has started, and stops those that it has stopped. */
+  /**
+   * Starts a real timer for each one that the chart has started, and stops those that it has
+   * stopped.
+   */
   #startTimers(): void {
     const running = this.#chart.state.timers;
     for (const name of this.#chart.takeStarted()) {

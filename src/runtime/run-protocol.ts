@@ -35,11 +35,15 @@ const slowDelayMs = 300;
 const startMsMax = 60_000;
 /** The exit code of a process that Ctrl-C has ended on Windows, which reports no signal for it. */
 const windowsCtrlCCode = 0xc000013a;
-/** How many messages wait for a process that is stopped. Further ones are lost, as in a real network. */
+/**
+ * How many messages wait for a process that is stopped. Further ones are lost, as in a real
+ * network.
+ */
 const waitingMax = 500;
 
 /**
- * Runs each process of a protocol as a process of the operating system, delivers their messages, and causes faults.
+ * Runs each process of a protocol as a process of the operating system, delivers their messages,
+ * and causes faults.
  *
  * @returns When the run is over and all processes have ended.
  * @throws FaultlineError `FL704` if a process can't start, or fails.
@@ -244,7 +248,11 @@ class ProtocolRun {
   }
 }
 
-/** Starts a shell that kills the child processes once this program has ended, even if it was killed. A stopped or busy child wouldn't notice that. The shell reads lists of process ids, one on each line, and uses the last list. */
+/**
+ * Starts a shell that kills the child processes once this program has ended, even if it was killed.
+ * A stopped or busy child wouldn't notice that. The shell reads lists of process ids, one on each
+ * line, and uses the last list.
+ */
 function startGuard(): ChildProcess {
   const script = "trap '' INT TERM HUP; while read -r line; do pids=$line; done; kill -9 $pids";
   const guard = spawn('/bin/sh', ['-c', script], { stdio: ['pipe', 'ignore', 'ignore'] });

@@ -30,7 +30,10 @@ const recordsMax = 10_000;
 /** A log is compacted when its size exceeds twice its data by this many bytes. */
 const historyBytesMax = 16 * 1024 * 1024;
 
-/** Writes what the steps of a process change, and replaces the storage before its history becomes long. */
+/**
+ * Writes what the steps of a process change, and replaces the storage before its history becomes
+ * long.
+ */
 export class StepLog {
   readonly #owner: Owner;
   readonly #storage: Storage;
@@ -78,7 +81,8 @@ export class StepLog {
   /**
    * Stores what has changed. Returns the number of the record, if there is one.
    *
-   * @throws FaultlineError `FL202` if a disk wouldn't return the durable data; `FL604` if it can't be written.
+   * @throws FaultlineError `FL202` if a disk wouldn't return the durable data; `FL604` if it can't
+   *   be written.
    */
   async store(result: StepResult): Promise<number | undefined> {
     const { durable, delivery, deadlines } = result;
@@ -130,7 +134,10 @@ export class StepLog {
     return this.#storage.close();
   }
 
-  /** Rejects a log that belongs to another process or protocol. A log of an earlier version has no `owner`, so only the process in its events is compared. */
+  /**
+   * Rejects a log that belongs to another process or protocol. A log of an earlier version has no
+   * `owner`, so only the process in its events is compared.
+   */
   #requireOwn({ owner, events: [event] }: StoredStep): void {
     const own = this.#owner;
     const { protocol = own.protocol, process = event?.process ?? own.process } = { ...owner };
@@ -163,7 +170,10 @@ export class StepLog {
     this.#bytesMax = 2 * (large?.bytes() ?? this.#writtenBytes) + historyBytesMax;
   }
 
-  /** Checks that a new part of the durable data can be stored. If not, it checks the whole data, so that the error has the full path. */
+  /**
+   * Checks that a new part of the durable data can be stored. If not, it checks the whole data, so
+   * that the error has the full path.
+   */
   #requireStorable(field: string, value: unknown, durable: Context): void {
     const where = `the durable context of ${this.#owner.process}`;
     try {

@@ -1,8 +1,8 @@
 import { requireJson } from '../protocol/plain-data.ts';
 
 /**
- * Like `requireJson`, which also writes and keeps the text of each value. A running process needs no text, and its values
- * can be large.
+ * Like `requireJson`, which also writes and keeps the text of each value. A running process needs
+ * no text, and its values can be large.
  */
 export function requireStorable(value: unknown, where: string): void {
   if (isPlainJson(value, 0)) freeze(value);

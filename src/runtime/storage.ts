@@ -11,7 +11,9 @@ import { lockFile, type Unlock } from './file-lock.ts';
 export interface Storage {
   /** Returns all records, oldest first. */
   read(): Promise<readonly unknown[]>;
-  /** Adds a record, a JSON value. It resolves once the record survives a crash and a power failure. */
+  /**
+   * Adds a record, a JSON value. It resolves once the record survives a crash and a power failure.
+   */
   append(record: unknown): Promise<void>;
   /** Replaces all records by one, atomically. */
   replace(record: unknown): Promise<void>;
@@ -31,7 +33,10 @@ export interface LargeStorage {
   bytes(): number;
 }
 
-/** Keeps records in memory, for tests. It survives a stopped process, but not the end of the program. */
+/**
+ * Keeps records in memory, for tests. It survives a stopped process, but not the end of the
+ * program.
+ */
 export function memoryStorage(): Storage {
   let records: string[] = [];
   return {
@@ -61,11 +66,12 @@ const newline = 10;
 const lineBytesMax = 512 * 1024 * 1024;
 
 /**
- * Keeps records in a file that is only appended to. A last line that a crash has cut off is removed. A complete line
- * with a wrong checksum may have been confirmed, so reading fails with `FL702`. Files of older versions are converted when they are read.
+ * Keeps records in a file that is only appended to. A last line that a crash has cut off is
+ * removed. A complete line with a wrong checksum may have been confirmed, so reading fails with
+ * `FL702`. Files of older versions are converted when they are read.
  *
- * The file is locked from its first use until `close`, or until the program ends in any way. Meanwhile, every other
- * `fileStorage` of it fails with `FL703`.
+ * The file is locked from its first use until `close`, or until the program ends in any way.
+ * Meanwhile, every other `fileStorage` of it fails with `FL703`.
  *
  * @param path - The file, or a symbolic link to it. Its folder must exist.
  */
@@ -100,7 +106,8 @@ class FileStorage implements Storage {
     await this.#writing(async () => {
       this.#file ??= await open(await this.#target(), 'a');
       const line = lineOf(record);
-      // The write is synchronous, because copying into the system's cache is faster than handing the data to another thread.
+      // The write is synchronous, because copying into the system's cache is faster than handing
+      // the data to another thread.
       writeFileSync(this.#file.fd, line);
       await syncData(this.#file.fd);
       this.#bytes += line.length;
@@ -189,7 +196,10 @@ class FileStorage implements Storage {
     });
   }
 
-  /** Reads the lines after the header. Returns the length of the file without a last line that was cut off. */
+  /**
+   * Reads the lines after the header. Returns the length of the file without a last line that was
+   * cut off.
+   */
   async #readLines(file: FileHandle, take: (record: unknown) => void): Promise<number> {
     let end = header.length;
     let count = 0;
@@ -215,7 +225,9 @@ class FileStorage implements Storage {
     });
   }
 
-  /** Replaces the file, with its mode and owner: a crash leaves either the old one or the new one. */
+  /**
+   * Replaces the file, with its mode and owner: a crash leaves either the old one or the new one.
+   */
   async #write(records: Iterable<unknown>): Promise<void> {
     await this.#writing(async () => {
       const target = await this.#target();
@@ -253,7 +265,8 @@ class FileStorage implements Storage {
   }
 
   #damaged(count: number, start: number, line: Buffer): FaultlineError {
-    // A power failure can leave sectors of the last record unwritten, but a failing disk can also clear written ones.
+    // A power failure can leave sectors of the last record unwritten, but a failing disk can also
+    // clear written ones.
     const hasHole = line.includes(Buffer.alloc(holeBytesMin));
     const ifTorn = ` If the power failed while this record was being written, and it is the last record, cut the file to ${start} bytes instead. Never cut the file in any other case.`;
     return this.#unreadable(
@@ -272,7 +285,10 @@ const startAnew =
 
 /** Where the JSON of a line starts, after the checksum and a space. */
 const textStart = 9;
-/** The number of consecutive zero bytes that indicate an unwritten sector. A flipped bit makes at most one zero, and JSON has none. */
+/**
+ * The number of consecutive zero bytes that indicate an unwritten sector. A flipped bit makes at
+ * most one zero, and JSON has none.
+ */
 const holeBytesMin = 2;
 
 function isIntact(line: Buffer): boolean {
@@ -280,12 +296,17 @@ function isIntact(line: Buffer): boolean {
   return line.at(-1) === newline && line.toString('latin1', 0, 8) === checksum(text);
 }
 
-/** Whether a line was never written in full, so that its step was never confirmed. Such a line has no line break. A line with a damaged line break has none either, but it starts with a complete record. */
+/**
+ * Whether a line was never written in full, so that its step was never confirmed. Such a line has
+ * no line break. A line with a damaged line break has none either, but it starts with a complete
+ * record.
+ */
 function isTorn(line: Buffer): boolean {
   if (line.at(-1) === newline) return false;
   const expected = Number.parseInt(line.toString('latin1', 0, 8), 16);
   for (let start = textStart, sum = 0; start < line.length - 1;) {
-    // Try each `}` as the end of a record, because the records of a process are objects. Any other record is only recognized if no torn line follows it.
+    // Try each `}` as the end of a record, because the records of a process are objects. Any other
+    // record is only recognized if no torn line follows it.
     const end = Math.min(line.indexOf('}', start) + 1 || Infinity, line.length - 1);
     sum = crc32(line.subarray(start, end), sum);
     if (sum === expected) return false;
@@ -296,7 +317,10 @@ function isTorn(line: Buffer): boolean {
 
 const syncData = promisify(fdatasync);
 
-/** The canonical path of a file, without symbolic links. A missing file is created empty, because the system can only tell that `A.log` is `a.log` if the file exists. */
+/**
+ * The canonical path of a file, without symbolic links. A missing file is created empty, because
+ * the system can only tell that `A.log` is `a.log` if the file exists.
+ */
 async function canonicalPath(path: string): Promise<string> {
   if (!existsSync(path)) await appendFile(path, '');
   return realpath(path);
@@ -310,7 +334,10 @@ async function syncFolder(path: string): Promise<void> {
   await folder.close();
 }
 
-/** The lines of a file from a position on, each with its line break. The last line may have none. Yields undefined for a line that is too long for a string. */
+/**
+ * The lines of a file from a position on, each with its line break. The last line may have none.
+ * Yields undefined for a line that is too long for a string.
+ */
 async function* linesOf(file: FileHandle, from: number): AsyncGenerator<Buffer | undefined> {
   let parts: Buffer[] = [];
   for (let position = from; ;) {

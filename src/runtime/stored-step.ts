@@ -8,7 +8,10 @@ type Context = Readonly<Record<string, unknown>>;
 export interface StoredStep {
   /** Counts the records of this process from 1. */
   readonly record: number;
-  /** The process and protocol that the log belongs to. The first record of each start has it, except in logs of earlier versions. */
+  /**
+   * The process and protocol that the log belongs to. The first record of each start has it, except
+   * in logs of earlier versions.
+   */
   readonly owner?: Owner;
   /** What happened in these steps. A log may miss them, if a crash follows immediately. */
   readonly events: readonly LoggedEvent[];
@@ -30,7 +33,9 @@ export interface Owner {
 /** The times at which timers are over, by their name and id. */
 export type Deadlines = Readonly<Record<string, number>>;
 
-/** The new value of a field. For an array, how many of its first items stay, and those that follow. */
+/**
+ * The new value of a field. For an array, how many of its first items stay, and those that follow.
+ */
 interface FieldChange {
   /** Absent if the field is gone or undefined, because JSON has no such value. */
   readonly value?: unknown;
@@ -39,7 +44,8 @@ interface FieldChange {
 }
 
 /**
- * The fields that differ between two contexts, so that a log with a million entries isn't stored again for each new one.
+ * The fields that differ between two contexts, so that a log with a million entries isn't stored
+ * again for each new one.
  *
  * Cost: compares the items of changed arrays by identity.
  *
@@ -74,7 +80,10 @@ function isChange(before: unknown, { kept, items, value }: FieldChange): boolean
   return JSON.stringify(before) !== JSON.stringify(value);
 }
 
-/** The number of items in one record, if all data is written at once. No text may be longer than 512 MB. */
+/**
+ * The number of items in one record, if all data is written at once. No text may be longer than 512
+ * MB.
+ */
 const itemsMax = 50;
 
 /** Splits a record with all data into several, none of which is too large for a text. */
@@ -110,7 +119,10 @@ export function* splitRecord({ record, events, ...whole }: StoredStep): Generato
   yield { record, events };
 }
 
-/** Repeats the changes of records, one after another. Needs memory for the data only, not for its history. */
+/**
+ * Repeats the changes of records, one after another. Needs memory for the data only, not for its
+ * history.
+ */
 export class Recovery {
   /** The durable data. Undefined if there is none. */
   durable: Context | undefined;
@@ -121,7 +133,10 @@ export class Recovery {
   record = 0;
   /** The number of records read. */
   count = 0;
-  /** The arrays that the recovery has made itself, and so may change in place. Other arrays belong to a record. */
+  /**
+   * The arrays that the recovery has made itself, and so may change in place. Other arrays belong
+   * to a record.
+   */
   readonly #own = new WeakSet<object>();
 
   take({ record, events, durable, changed = {}, deadlines }: StoredStep): void {

@@ -5,10 +5,11 @@ import type { ProcessId } from '../protocol/role.ts';
 import type { TransportFrame } from './transport.ts';
 
 /**
- * The start of the first line that a listening process sends. Another version of the format has another number.
+ * The start of the first line that a listening process sends. Another version of the format has
+ * another number.
  *
- * After it, the process that has connected says who it is and sends frames, and the other one answers with
- * {@link ListenerReply}s.
+ * After it, the process that has connected says who it is and sends frames, and the other one
+ * answers with {@link ListenerReply}s.
  */
 export const greeting = 'faultline 2 ';
 
@@ -25,7 +26,10 @@ export type ListenerReply =
   | { readonly frameBytesMax: number }
   /** The listener accepts no frames, for this reason. */
   | { readonly refused: Refusal }
-  /** The number of bytes that the listener has received. It reports this regularly, even without new bytes. */
+  /**
+   * The number of bytes that the listener has received. It reports this regularly, even without new
+   * bytes.
+   */
   | { readonly bytes: number };
 
 /** A reason why two processes can't talk to each other. */
@@ -44,13 +48,19 @@ export const refusals: Readonly<Record<Refusal, readonly [why: string, fix: stri
 
 /** The interval at which a listening process sends a keep-alive. */
 export const aliveEveryMs = 500;
-/** After this long without an answer or without progress, a connection is replaced, because the network may have dropped it silently. */
+/**
+ * After this long without an answer or without progress, a connection is replaced, because the
+ * network may have dropped it silently.
+ */
 const silentMsMax = 2500;
 const reconnectAfterMs = 200;
 const reconnectAfterRefusalMs = 2000;
 /** A process that is unreachable for this long is reported. */
 const unreachableMs = 10_000;
-/** The maximum number of frames that wait for a connection. Further frames are dropped, as the network may do. */
+/**
+ * The maximum number of frames that wait for a connection. Further frames are dropped, as the
+ * network may do.
+ */
 const waitingMax = 1000;
 /** The maximum number of bytes to buffer for a slow receiver. Further frames are dropped. */
 const unsentBytesMax = 4 * 1024 * 1024;
@@ -201,8 +211,8 @@ function answerIn(line: string): ListenerReply {
 }
 
 /**
- * Writes and reads the lines of one connection. With a secret, each line starts with a code that covers its text, its
- * number and the connection, so that lines can't be forged or repeated.
+ * Writes and reads the lines of one connection. With a secret, each line starts with a code that
+ * covers its text, its number and the connection, so that lines can't be forged or repeated.
  */
 export class Seal {
   readonly #key: Buffer | undefined;
@@ -236,7 +246,10 @@ export class Seal {
   }
 }
 
-/** The lines that a socket receives. The interface re-emits the socket's errors, which would end the program without a listener. */
+/**
+ * The lines that a socket receives. The interface re-emits the socket's errors, which would end the
+ * program without a listener.
+ */
 export function linesOf(socket: Socket): Interface {
   return createInterface({ input: socket, crlfDelay: Infinity }).on('error', () => undefined);
 }

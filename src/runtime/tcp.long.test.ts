@@ -18,7 +18,10 @@ async function freeAddresses() {
   return { a: a!, b: b! };
 }
 
-/** Starts two processes, `a` and `b`. Returns their transports, what `b` has received, and the errors that `a` reports. */
+/**
+ * Starts two processes, `a` and `b`. Returns their transports, what `b` has received, and the
+ * errors that `a` reports.
+ */
 async function pair(options: Partial<TcpOptions> = {}, other: Partial<TcpOptions> = options) {
   const addresses = await freeAddresses();
   const received: Frame[] = [];

@@ -25,20 +25,22 @@ export interface TcpOptions {
   /** Certificates for mutual TLS. Processes accept only certificates that `ca` has signed. */
   readonly tls?: Pick<tls.SecureContextOptions, 'key' | 'cert' | 'ca'>;
   /**
-   * The maximum size of a frame in bytes, for all processes. None sends a larger one, and a connection that does is
-   * closed. Default: 1 MiB.
+   * The maximum size of a frame in bytes, for all processes. None sends a larger one, and a
+   * connection that does is closed. Default: 1 MiB.
    */
   readonly frameBytesMax?: number;
-  /** The maximum number of frames per second from one process. Further ones wait. Default: 20,000. */
+  /**
+   * The maximum number of frames per second from one process. Further ones wait. Default: 20,000.
+   */
   readonly framesPerSecondMax?: number;
 }
 
 /**
- * Connects processes over TCP. Every process listens on its own address and connects to the others when it has something
- * to send.
+ * Connects processes over TCP. Every process listens on its own address and connects to the others
+ * when it has something to send.
  *
- * @throws FaultlineError `FL703` on start: for a missing or invalid address, a port in use, or an address outside this
- * machine without `secret` or `tls`.
+ * @throws FaultlineError `FL703` on start: for a missing or invalid address, a port in use, or an
+ *   address outside this machine without `secret` or `tls`.
  */
 export function tcpTransport(options: TcpOptions): Transport {
   return new TcpTransport(options);
@@ -225,7 +227,8 @@ class TcpTransport implements Transport {
       const from = hello === undefined ? `${socket.remoteAddress}` : `"${hello.from.slice(0, 50)}"`;
       this.#report(`refuses messages from ${from}`, ...refusals[refusal]);
     } else if (hello !== undefined) {
-      // Close the old connection, because its remaining frames would arrive after those of the new one.
+      // Close the old connection, because its remaining frames would arrive after those of the new
+      // one.
       this.#incoming.get(hello.from)?.destroy();
       this.#incoming.set(hello.from, socket);
     }
@@ -260,7 +263,10 @@ class TcpTransport implements Transport {
   }
 }
 
-/** Parses the hello with which a connection begins. Undefined if the text isn't one, as when another program has connected. */
+/**
+ * Parses the hello with which a connection begins. Undefined if the text isn't one, as when another
+ * program has connected.
+ */
 function helloIn(text: string): Hello | undefined {
   try {
     const hello = JSON.parse(text) as Partial<Hello> | null;

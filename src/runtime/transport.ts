@@ -14,7 +14,9 @@ export interface TransportFrame {
 export interface Delivery {
   /** Identifies the sender's outbox. A sender that has lost its storage starts another one. */
   readonly outbox: string;
-  /** The number of this message, counted from 1 for each receiver. Absent from an acknowledgment. */
+  /**
+   * The number of this message, counted from 1 for each receiver. Absent from an acknowledgment.
+   */
   readonly number?: number;
   /** The lowest number that the receiver has not acknowledged yet. */
   readonly first?: number;
@@ -23,11 +25,14 @@ export interface Delivery {
 }
 
 /**
- * Carries frames between processes. It may lose, repeat and reorder them; `runProcess` repairs what the protocol's
- * network doesn't allow.
+ * Carries frames between processes. It may lose, repeat and reorder them; `runProcess` repairs what
+ * the protocol's network doesn't allow.
  */
 export interface Transport {
-  /** The maximum size of a frame as JSON, in bytes. A process that would send a larger one ends with an error. */
+  /**
+   * The maximum size of a frame as JSON, in bytes. A process that would send a larger one ends with
+   * an error.
+   */
   readonly frameBytesMax?: number;
   /**
    * Starts to receive.
@@ -69,7 +74,10 @@ export interface MemoryNetwork {
 
 /** Makes a network within one program. Each frame is copied, as a real network does. */
 export function memoryNetwork(): MemoryNetwork {
-  /** The receive functions of each process. If a process is started twice, the later start receives until it stops. */
+  /**
+   * The receive functions of each process. If a process is started twice, the later start receives
+   * until it stops.
+   */
   const receivers = new Map<ProcessId, readonly ((frame: TransportFrame) => void)[]>();
   const network: MemoryNetwork = {
     passes: () => true,

@@ -1,4 +1,7 @@
-/** The parts of a spec that coverage counts: a log of them, and the parts that a single step exercises. */
+/**
+ * The parts of a spec that coverage counts: a log of them, and the parts that a single step
+ * exercises.
+ */
 import { isMessageFault } from '../protocol/faults.ts';
 import type { ProcessDeclaration } from '../protocol/process-declarations.ts';
 import { guardText } from '../engine/statechart/chart-outline.ts';
@@ -17,8 +20,8 @@ export interface CoverageItem {
   /** The role that the part belongs to. Null for network faults and premises. */
   readonly role: string | null;
   /**
-   * The path of a state, the position of a transition such as `prepared.on.commit[1]`, the property of a
-   * premise, or the name of anything else.
+   * The path of a state, the position of a transition such as `prepared.on.commit[1]`, the property
+   * of a premise, or the name of anything else.
    */
   readonly name: string;
   /** Whether any explored run uses the part. */
@@ -37,7 +40,9 @@ export type CoverageKind =
   | 'role'
   /** A state is exercised if a chart enters it. */
   | 'state'
-  /** A transition is exercised if it is taken. Each guarded alternative is a transition of its own. */
+  /**
+   * A transition is exercised if it is taken. Each guarded alternative is a transition of its own.
+   */
   | 'transition'
   /** A type of message is exercised if such a message is delivered to the role. */
   | 'message'
@@ -48,9 +53,15 @@ export type CoverageKind =
   | 'fault'
   /** A durable key that the initial context lacks. It is exercised if the chart ever sets it. */
   | 'durable'
-  /** An observation that a monitor listens to is exercised if a process makes it. The role is the monitor's name. */
+  /**
+   * An observation that a monitor listens to is exercised if a process makes it. The role is the
+   * monitor's name.
+   */
   | 'observation'
-  /** A property's premise, or the condition of a `reachable` property, is exercised if it is ever true. */
+  /**
+   * A property's premise, or the condition of a `reachable` property, is exercised if it is ever
+   * true.
+   */
   | 'premise';
 
 /** A part of the spec that a step exercises. */
@@ -60,9 +71,15 @@ export interface CoverageMark {
   readonly name: string;
   /** The state in which a message is received. */
   readonly state?: string;
-  /** Whether the receiver's state has a transition for the message. A final state counts as having one. */
+  /**
+   * Whether the receiver's state has a transition for the message. A final state counts as having
+   * one.
+   */
   readonly isHandled?: boolean;
-  /** The type of the event that a timer or an actor sends in this step, so that it isn't mistaken for a message. */
+  /**
+   * The type of the event that a timer or an actor sends in this step, so that it isn't mistaken
+   * for a message.
+   */
   readonly event?: string;
 }
 
@@ -77,8 +94,8 @@ interface Entry {
 export class CoverageLog {
   readonly #entries = new Map<string, Entry>();
   /**
-   * The keys of the parts of the spec that only turned up in the search's steps, and weren't known from the charts.
-   * They are listed last, sorted by name.
+   * The keys of the parts of the spec that only turned up in the search's steps, and weren't known
+   * from the charts. They are listed last, sorted by name.
    */
   readonly #discovered = new Set<string>();
 
@@ -113,14 +130,18 @@ export class CoverageLog {
     }
   }
 
-  /** Removes an event type from the messages if it comes from a timer and was never delivered as a message. */
+  /**
+   * Removes an event type from the messages if it comes from a timer and was never delivered as a
+   * message.
+   */
   #removeTimerEvent(role: string | null, name: string): void {
     const key = partKey({ kind: 'message', role, name });
     if (this.#entries.get(key)?.exercised === false) this.#entries.delete(key);
   }
 
   /**
-   * Whether the log already has a part as exercised. For a message, that includes the state in which it is received.
+   * Whether the log already has a part as exercised. For a message, that includes the state in
+   * which it is received.
    */
   has(mark: CoverageMark): boolean {
     const entry = this.#entries.get(partKey(mark));
@@ -133,8 +154,8 @@ export class CoverageLog {
   }
 
   /**
-   * All parts of the spec: the declared ones in their order, and then the others by name. These are sorted, because a
-   * search that resumes from a checkpoint finds them in another order.
+   * All parts of the spec: the declared ones in their order, and then the others by name. These are
+   * sorted, because a search that resumes from a checkpoint finds them in another order.
    */
   items(): readonly CoverageItem[] {
     const declared = [...this.#entries.keys()].filter((key) => !this.#discovered.has(key));
@@ -161,7 +182,10 @@ export function partKey({
   return JSON.stringify([kind, role, name]);
 }
 
-/** The parts of the spec that a computed step exercises: the action `id`, taken while `slot` has `value`. */
+/**
+ * The parts of the spec that a computed step exercises: the action `id`, taken while `slot` has
+ * `value`.
+ */
 export function marksIn(
   system: System,
   { slot, value, id }: Pick<KnownMove, 'slot' | 'value' | 'id'>,
@@ -180,7 +204,8 @@ export function declareParts({ stateSlots }: System, log: CoverageLog): void {
       const guard: unknown = transition?.guard;
       log.declare({ kind, role, name, ...(guard !== undefined && { guard: guardText(guard) }) });
     }
-    // An event that is a stimulus of any process of the role isn't listed as a message of that role.
+    // An event that is a stimulus of any process of the role isn't listed as a message of that
+    // role.
     const alike = stateSlots.processes.filter(({ declaration }) => declaration.role === role);
     const given = new Set(alike.flatMap(({ stimuli }) => stimuli.map(({ event }) => event.type)));
     for (const name of given) log.declare({ kind: 'stimulus', role, name });
@@ -205,8 +230,8 @@ export function partMarks(
 ): readonly CoverageMark[] {
   const isOpen = hasActors(chart);
   return [...new Set(step?.visited)].map(({ kind, name }) => {
-    // In a chart with actors, a transition's event may come from one of them. Note the event's type, so that the
-    // coverage doesn't list it as a message between processes.
+    // In a chart with actors, a transition's event may come from one of them. Note the event's
+    // type, so that the coverage doesn't list it as a message between processes.
     const event = isOpen ? /(?:^|\.)on\.(.+?)(?:\[\d+\])?$/.exec(name)?.[1] : undefined;
     return { kind, role, name, ...(event !== undefined && { event }) };
   });

@@ -1,4 +1,7 @@
-/** Finds which of the steps that a breadth-first search has computed it has really taken, to measure coverage. */
+/**
+ * Finds which of the steps that a breadth-first search has computed it has really taken, to measure
+ * coverage.
+ */
 import type { BreadthFirst } from '../engine/explore/breadth-first.ts';
 import type { LocalState } from '../engine/statechart/local-state.ts';
 import type { LocalStep } from '../engine/statechart/local-step.ts';
@@ -10,28 +13,36 @@ import { expandedAgain, type Explored } from '../engine/explore/explored.ts';
 import { type CoverageLog, marksIn, type CoverageMark } from './coverage-log.ts';
 
 /**
- * Marks the parts of the spec that the steps of a search have exercised. Most follow from the search's tables of
- * computed steps. Others, such as faults with a limited budget, need a second look at the states.
+ * Marks the parts of the spec that the steps of a search have exercised. Most follow from the
+ * search's tables of computed steps. Others, such as faults with a limited budget, need a second
+ * look at the states.
  *
- * Cost: one pass over the tables. If some parts remain open, one expansion of each state until all are found.
+ * Cost: one pass over the tables. If some parts remain open, one expansion of each state until all
+ * are found.
  */
 export function markMoves(system: System, search: BreadthFirst, log: CoverageLog): void {
   const open = markCertain(system, log, search);
   if (open.length > 0) markTaken(search, log, open);
 }
 
-/** As the value of an `UncertainMove`, this means that the step counts as taken if its action occurs in any state. */
+/**
+ * As the value of an `UncertainMove`, this means that the step counts as taken if its action occurs
+ * in any state.
+ */
 const anyValue = -1;
 
-/** A step that the search has computed but may never have taken, and the parts of the spec that it would exercise. */
+/**
+ * A step that the search has computed but may never have taken, and the parts of the spec that it
+ * would exercise.
+ */
 interface UncertainMove {
   readonly move: KnownMove;
   readonly marks: readonly CoverageMark[];
 }
 
 /**
- * For each slot (a part of the state, such as one process) and each of its values: 1 if a state that the search has
- * expanded has that value.
+ * For each slot (a part of the state, such as one process) and each of its values: 1 if a state
+ * that the search has expanded has that value.
  */
 function expandedValues(system: System, { store, expandedCount }: Explored): readonly Uint8Array[] {
   const { slotCount, wordOf, shiftOf, maskOf } = store.layout;
@@ -49,16 +60,16 @@ function expandedValues(system: System, { store, expandedCount }: Explored): rea
 }
 
 /**
- * Marks the parts of the spec that the search has certainly exercised. Returns the steps that the search has computed
- * but may never have taken, such as those beyond a bound.
+ * Marks the parts of the spec that the search has certainly exercised. Returns the steps that the
+ * search has computed but may never have taken, such as those beyond a bound.
  */
 function markCertain(
   system: System,
   log: CoverageLog,
   search: BreadthFirst,
 ): readonly UncertainMove[] {
-  // The search's tables also have steps that it never took: those of unexpanded states, and those that would exceed a
-  // bound. Such steps must not count as exercised.
+  // The search's tables also have steps that it never took: those of unexpanded states, and those
+  // that would exceed a bound. Such steps must not count as exercised.
   const { hasProbedBorder, explored, cheapest } = search;
   const expanded = hasProbedBorder ? expandedValues(system, explored) : undefined;
   const raised = cheapest && expandedValues(system, { ...explored, expandedCount: cheapest.start });
@@ -70,8 +81,8 @@ function markCertain(
     (slot, value, id, isCertain) => {
       if (expanded?.[slot]?.[value] === 0) return false;
       if (cheapest?.isCounted(id) === true && raised![slot]?.[value] !== 1) return false;
-      // A step of the network or the environment exercises the same parts in every state. So list its action only once,
-      // because a channel can have a million values.
+      // A step of the network or the environment exercises the same parts in every state. So list
+      // its action only once, because a channel can have a million values.
       if (slot >= processCount && !isCertain) {
         if (listed.has(id)) return false;
         listed.add(id);
@@ -94,7 +105,10 @@ function markCertain(
   });
 }
 
-/** The parts of the spec that a group of similar steps exercises, and whether they are already marked as exercised. */
+/**
+ * The parts of the spec that a group of similar steps exercises, and whether they are already
+ * marked as exercised.
+ */
 interface Exercise {
   readonly marks: readonly CoverageMark[];
   /** The state of the process before the first step of this group. `step` is that local step. */
@@ -104,8 +118,8 @@ interface Exercise {
 }
 
 /**
- * Groups the computed steps by the parts of the spec that they exercise, because millions of steps exercise the same
- * few parts.
+ * Groups the computed steps by the parts of the spec that they exercise, because millions of steps
+ * exercise the same few parts.
  */
 class Exercises {
   readonly all: Exercise[] = [];
@@ -113,8 +127,8 @@ class Exercises {
   /** For each action, the indices in `all` of the latest groups of steps with that action. */
   readonly #ofAction: number[][] = [];
   /**
-   * Caches the group of a step, as its index in `all`, by local state and action. The same step occurs with many
-   * different inboxes.
+   * Caches the group of a step, as its index in `all`, by local state and action. The same step
+   * occurs with many different inboxes.
    */
   readonly #known = new PairMap();
 
@@ -130,8 +144,8 @@ class Exercises {
     const local = locals.table[value]!;
     let index = this.#known.get(local, id);
     if (index === absent) {
-      // A stimulus exercises the same parts in every local state. So don't read the state, which may have to be rebuilt
-      // from its stored form.
+      // A stimulus exercises the same parts in every local state. So don't read the state, which
+      // may have to be rebuilt from its stored form.
       const isStimulus = this.#system.action(id).kind === 'stimulus';
       const state = isStimulus ? undefined : process.local(local).state;
       index = this.#indexOf({ slot, value, id }, state, this.#system.stepOf(id, value));
@@ -152,8 +166,8 @@ class Exercises {
       return step?.visited === other.step?.visited && lookAlike(state, other.state);
     });
     if (known !== undefined) return known;
-    // Forget the oldest group of this action: a chart with many states has too many different steps to compare with
-    // all.
+    // Forget the oldest group of this action: a chart with many states has too many different steps
+    // to compare with all.
     if (indices.length === comparedMax) indices.shift();
     indices.push(this.all.length);
     return this.all.push({ marks: marksIn(this.#system, move), state, step, isMarked: false }) - 1;
@@ -161,14 +175,15 @@ class Exercises {
 }
 
 /**
- * To measure coverage faster, steps that exercise the same parts of the spec are put into one group. To find its group,
- * a new step is compared with at most this many earlier groups that have the same action.
+ * To measure coverage faster, steps that exercise the same parts of the spec are put into one
+ * group. To find its group, a new step is compared with at most this many earlier groups that have
+ * the same action.
  */
 const comparedMax = 16;
 
 /**
- * Whether two local states have the same status, active states and timers, which is all that `marksOf` reads of
- * them.
+ * Whether two local states have the same status, active states and timers, which is all that
+ * `marksOf` reads of them.
  */
 function lookAlike(one: LocalState | undefined, other: LocalState | undefined): boolean {
   if (one === undefined || other === undefined) return one === other;
@@ -188,13 +203,14 @@ function isSettled({ marks }: Pick<UncertainMove, 'marks'>, log: CoverageLog): b
 }
 
 /**
- * Expands the search's states again, to find out which of the `open` steps the search has really taken, and not just
- * computed. Stops once all parts of the spec that these steps would exercise are marked.
+ * Expands the search's states again, to find out which of the `open` steps the search has really
+ * taken, and not just computed. Stops once all parts of the spec that these steps would exercise
+ * are marked.
  */
 function markTaken(search: BreadthFirst, log: CoverageLog, open: readonly UncertainMove[]): void {
   const waiting = byAction(open);
-  // For each open step, the list of parts of the spec that it would exercise, until all of them are marked. Many steps
-  // share one list, so this set stays small.
+  // For each open step, the list of parts of the spec that it would exercise, until all of them are
+  // marked. Many steps share one list, so this set stays small.
   let unsettled = new Set(open.map(({ marks }) => marks));
   const { cheapest, explored } = search;
   for (const { state, slots, steps } of expandedAgain(explored)) {
@@ -212,8 +228,8 @@ function markTaken(search: BreadthFirst, log: CoverageLog, open: readonly Uncert
 }
 
 /**
- * The steps of one action that the search has computed but may never have taken. Each is keyed by the value that one
- * part of the state (`slot`), such as the acting process, has before the step.
+ * The steps of one action that the search has computed but may never have taken. Each is keyed by
+ * the value that one part of the state (`slot`), such as the acting process, has before the step.
  */
 interface MovePlaces {
   readonly slot: number;

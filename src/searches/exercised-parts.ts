@@ -1,6 +1,6 @@
 /**
- * Measures which states, transitions, messages and faults of a spec a search has exercised, so that a result can name
- * the parts about which its verdict says nothing.
+ * Measures which states, transitions, messages and faults of a spec a search has exercised, so that
+ * a result can name the parts about which its verdict says nothing.
  */
 import { FaultlineError } from '../base/errors.ts';
 import { keysBeside } from '../engine/audit/absent-keys.ts';
@@ -47,13 +47,13 @@ export interface SpecCoverage {
   /** Whether every reachable state was explored. */
   readonly complete: boolean;
   /**
-   * The parts of the spec: roles, states, transitions, messages, stimuli, timers, faults, durable keys, observations
-   * and premises, in this order.
+   * The parts of the spec: roles, states, transitions, messages, stimuli, timers, faults, durable
+   * keys, observations and premises, in this order.
    */
   readonly items: readonly CoverageItem[];
   /**
-   * The roles whose `stimuli` function never returned an event, or reads a key that no state has. Absent if there are
-   * none.
+   * The roles whose `stimuli` function never returned an event, or reads a key that no state has.
+   * Absent if there are none.
    */
   readonly unoffered?: readonly UnofferedStimuli[];
 }
@@ -65,13 +65,13 @@ export interface CheckedFor {
   /** The results of the check's properties. */
   readonly results: readonly PropertyResult[];
   /**
-   * Called with each state before a premise is evaluated there, so that the caller knows the state if the premise
-   * throws.
+   * Called with each state before a premise is evaluated there, so that the caller knows the state
+   * if the premise throws.
    */
   readonly onState: (state: number) => void;
   /**
-   * The symmetry reduction, if the search has used one. Each stored state then stands for its permutations, which all
-   * exercise the same parts of each role.
+   * The symmetry reduction, if the search has used one. Each stored state then stands for its
+   * permutations, which all exercise the same parts of each role.
    */
   readonly canonicalForm?: CanonicalForm | undefined;
 }
@@ -93,8 +93,9 @@ export function specCoverage(
       try {
         return isEver(search.store, finds as StateTest, onState);
       } catch (error) {
-        // With symmetry, a premise may have too many permutations to test, so it is unknown whether it is ever true.
-        // That only happens for a liveness property, which symmetry leaves undecided anyway.
+        // With symmetry, a premise may have too many permutations to test, so it is unknown whether
+        // it is ever true. That only happens for a liveness property, which symmetry leaves
+        // undecided anyway.
         if (error instanceof FaultlineError && error.code === 'FL404') return undefined;
         throw error;
       }
@@ -106,7 +107,10 @@ export function specCoverage(
 interface Covered extends Omit<CheckedFor, 'onState'> {
   /** Marks in `log` the parts of the spec that the steps of the search exercise. */
   readonly markMoves: (log: CoverageLog) => void;
-  /** Whether the premise of a property is true in some state of the search. Undefined if that is unknown. */
+  /**
+   * Whether the premise of a property is true in some state of the search. Undefined if that is
+   * unknown.
+   */
   readonly isEver: (name: string, holds: Premise['holds']) => boolean | undefined;
 }
 
@@ -127,7 +131,8 @@ export function coverageOfSearch(system: System, covered: Covered): SpecCoverage
 }
 
 /**
- * The keys of the parts that a trace exercises with its steps, and of the premises that are true in one of its states.
+ * The keys of the parts that a trace exercises with its steps, and of the premises that are true in
+ * one of its states.
  */
 export function partsOnTrace(trace: Trace): ReadonlySet<string> {
   const system = new System(trace.model);
@@ -155,8 +160,8 @@ function premisesIn(system: System, states: readonly Int32Array[]): readonly Cov
         const isTrue = states.some((words) => test(words, 0));
         return isTrue ? ({ kind: 'premise', role: null, name: `${name}${part}` } as const) : [];
       } catch (error) {
-        // A premise that throws on this trace is skipped: the check may have decided its property before it got to
-        // these states.
+        // A premise that throws on this trace is skipped: the check may have decided its property
+        // before it got to these states.
         if (error instanceof FaultlineError) return [];
         throw error;
       }
@@ -168,8 +173,9 @@ function premisesIn(system: System, states: readonly Int32Array[]): readonly Cov
 const interruptedStatesMax = 100_000;
 
 /**
- * Whether measuring coverage is too costly for a report, since it may expand all states again. That is so if the search
- * has ended at its limit on memory, or if the user has interrupted a large search.
+ * Whether measuring coverage is too costly for a report, since it may expand all states again. That
+ * is so if the search has ended at its limit on memory, or if the user has interrupted a large
+ * search.
  */
 export function isCoverageCostly({
   ending,
@@ -190,8 +196,8 @@ function sorted(items: readonly CoverageItem[]): readonly CoverageItem[] {
 }
 
 /**
- * Adds the roles, the parts of their charts and the faults to the log, and marks the parts that processes exercise as
- * they start.
+ * Adds the roles, the parts of their charts and the faults to the log, and marks the parts that
+ * processes exercise as they start.
  */
 function markStarts(system: System, log: CoverageLog): void {
   const { model, processes } = system.stateSlots;
@@ -232,8 +238,9 @@ function declareFaults(model: Model, log: CoverageLog): void {
 }
 
 /**
- * Adds the timers and durable keys that the spec names, but that aren't visible in the role's chart. The chart may
- * create them while it runs. Otherwise they stay unexercised, which reveals a misspelled name.
+ * Adds the timers and durable keys that the spec names, but that aren't visible in the role's
+ * chart. The chart may create them while it runs. Otherwise they stay unexercised, which reveals a
+ * misspelled name.
  */
 function markNames(system: System, log: CoverageLog): void {
   const { processes, model } = system.stateSlots;
@@ -264,7 +271,8 @@ function markNames(system: System, log: CoverageLog): void {
 }
 
 /**
- * Adds the observations that monitors listen to, and marks those that some process makes. The others may be misspelled.
+ * Adds the observations that monitors listen to, and marks those that some process makes. The
+ * others may be misspelled.
  */
 function markObservations(system: System, log: CoverageLog): void {
   for (const { declaration, observedTypes } of system.stateSlots.monitors) {
@@ -277,8 +285,8 @@ function markObservations(system: System, log: CoverageLog): void {
 }
 
 /**
- * Adds the premise of each property and the condition of each `reachable` property, and marks those that are true in
- * some state.
+ * Adds the premise of each property and the condition of each `reachable` property, and marks those
+ * that are true in some state.
  *
  * Cost: one evaluation per state until a premise is true.
  */

@@ -1,6 +1,6 @@
 /**
- * Finds the values that keep growing, such as a counter, a log or the number of messages in flight. They are the usual
- * reason why a search doesn't end, so a result names them and suggests a bound.
+ * Finds the values that keep growing, such as a counter, a log or the number of messages in flight.
+ * They are the usual reason why a search doesn't end, so a result names them and suggests a bound.
  */
 import type { Ending } from '../engine/explore/breadth-first.ts';
 import type { Scope } from '../engine/verdict/verdict.ts';
@@ -29,14 +29,20 @@ export interface Growth {
   readonly most: number;
   /** A suggested field of `defineProtocol` that would limit the growth, such as `eventsMax: 4`. */
   readonly bound: string;
-  /** If the growing value counts messages: a stimulus without a limit that sends them, such as `want of client`. */
+  /**
+   * If the growing value counts messages: a stimulus without a limit that sends them, such as
+   * `want of client`.
+   */
   readonly stimulus?: string;
   /**
-   * Present if the growing value counts messages that need no bound, because the covering search handles any number of
-   * them.
+   * Present if the growing value counts messages that need no bound, because the covering search
+   * handles any number of them.
    */
   readonly isCoverable?: true;
-  /** Present if the growing value is or contains a Set with equal items. `most` is then the size of that Set. */
+  /**
+   * Present if the growing value is or contains a Set with equal items. `most` is then the size of
+   * that Set.
+   */
   readonly hasEqualItems?: true;
 }
 
@@ -49,8 +55,8 @@ export interface ConfirmedGrowth {
   /** True if only the number of messages in flight is known to grow. */
   readonly isOfMessages: boolean;
   /**
-   * The stimuli and timers in the run that reached the highest value, the likeliest cause first. The list may have
-   * duplicates.
+   * The stimuli and timers in the run that reached the highest value, the likeliest cause first.
+   * The list may have duplicates.
    */
   readonly sources: () => readonly GrowthSource[];
 }
@@ -61,7 +67,9 @@ export interface GrowthSource extends WorkSource {
   readonly delayMs?: number;
 }
 
-/** The stimulus or timer that causes an action of a process. Undefined for other kinds of actions. */
+/**
+ * The stimulus or timer that causes an action of a process. Undefined for other kinds of actions.
+ */
 export function sourceOf(
   action: Action,
   { role, chart }: ProcessDeclaration,
@@ -76,57 +84,73 @@ export function sourceOf(
 
 const vocabularies = memoize((chart: ProcessDeclaration['chart']) => vocabularyOf(chart));
 
-/** Random runs that try to raise the numbers and lengths in a model's states. The climb is such a probe. */
+/**
+ * Random runs that try to raise the numbers and lengths in a model's states. The climb is such a
+ * probe.
+ */
 export interface GrowthProbe {
   readonly work: number;
   /** The value that keeps growing, if the runs have confirmed one. */
   readonly growth: ConfirmedGrowth | undefined;
   /** The value that keeps growing, or has risen so often that it probably does. */
   readonly risen: ConfirmedGrowth | undefined;
-  /** Whether a value is high and still rising, so that the runs will soon tell whether it keeps growing. */
+  /**
+   * Whether a value is high and still rising, so that the runs will soon tell whether it keeps
+   * growing.
+   */
   readonly isRising: boolean;
   readonly isDone: boolean;
   advance(work: number): void;
 }
 
 /**
- * Starts random runs that look for growth. `field` restricts them to one value, such as `log of server`, and
- * `eventsMax` bounds their timeouts and stimuli.
+ * Starts random runs that look for growth. `field` restricts them to one value, such as
+ * `log of server`, and `eventsMax` bounds their timeouts and stimuli.
  */
 export type StartGrowthProbe = (
   model: Model,
   options: { readonly field?: string; readonly eventsMax?: number },
 ) => GrowthProbe;
 
-/** A value is suspected of growing forever once it has reached a new maximum this many times in a search. */
+/**
+ * A value is suspected of growing forever once it has reached a new maximum this many times in a
+ * search.
+ */
 const recordsMin = 6;
 /**
- * The work that one report may spend on confirming that values keep growing: after a limit has ended the search, while
- * the search is running, and after Ctrl-C. This work can't be interrupted, and a later report continues it.
+ * The work that one report may spend on confirming that values keep growing: after a limit has
+ * ended the search, while the search is running, and after Ctrl-C. This work can't be interrupted,
+ * and a later report continues it.
  */
 const hintWork = { limit: 800_000, running: 200_000, interrupted: 80_000 };
-/** A value is taken to have a maximum if random runs have stopped raising it after this much work. */
+/**
+ * A value is taken to have a maximum if random runs have stopped raising it after this much work.
+ */
 const ceilingWork = 100_000;
-/** The `eventsMax` to suggest if no search has completed a bound. Ten of eleven real bugs that we tried need no more. */
+/**
+ * The `eventsMax` to suggest if no search has completed a bound. Ten of eleven real bugs that we
+ * tried need no more.
+ */
 const suggestedEvents = 4;
 
 /**
- * The `eventsMax` to suggest for a value that keeps growing, if an option has chosen the search. It leaves room for the
- * ticks of the longest delay, and for the events that lead to it.
+ * The `eventsMax` to suggest for a value that keeps growing, if an option has chosen the search. It
+ * leaves room for the ticks of the longest delay, and for the events that lead to it.
  */
 function boundFor(stateSlots: StateSlots): string {
   return `eventsMax: ${suggestedEvents + Math.ceil(longestWaitIn(stateSlots)?.ticks ?? 0)}`;
 }
 
 /**
- * Lists the data that was still growing when a search was cut short: numbers, lists and records in contexts, and
- * messages in flight. This is the usual reason why a search does not end. A value in a context is only listed if a
- * climb confirms that it keeps rising.
+ * Lists the data that was still growing when a search was cut short: numbers, lists and records in
+ * contexts, and messages in flight. This is the usual reason why a search does not end. A value in
+ * a context is only listed if a climb confirms that it keeps rising.
  *
- * Cost: one look at each distinct local state, inbox and channel content, and a `Climb` for each suspect value.
+ * Cost: one look at each distinct local state, inbox and channel content, and a `Climb` for each
+ * suspect value.
  *
- * @returns Sets with equal items first, then the largest, with one entry for all processes of a role. Empty when the
- * search was complete, or stopped because it had found enough.
+ * @returns Sets with equal items first, then the largest, with one entry for all processes of a
+ *   role. Empty when the search was complete, or stopped because it had found enough.
  */
 export function growthUntil(
   ending: Ending | 'interrupted' | 'running',
@@ -151,8 +175,9 @@ export function growthUntil(
 }
 
 /**
- * Turns growth that a climb has confirmed into an entry of a result's `growth`. As the way to stop that growth, it
- * suggests `limit`: the budgets or the bound within which the check has covered all runs.
+ * Turns growth that a climb has confirmed into an entry of a result's `growth`. As the way to stop
+ * that growth, it suggests `limit`: the budgets or the bound within which the check has covered all
+ * runs.
  */
 export function growthOf(
   { what, most }: ConfirmedGrowth,
@@ -164,16 +189,16 @@ export function growthOf(
 }
 
 /**
- * Whether the name of a growing value, such as `messages to worker`, stands for the number of messages in flight to a
- * role.
+ * Whether the name of a growing value, such as `messages to worker`, stands for the number of
+ * messages in flight to a role.
  */
 export function isMessageCount(what: string): boolean {
   return what.startsWith('messages to ');
 }
 
 /**
- * Whether a number, a list or an inbox has begun to rise in a search's states, so that a climb should test if it keeps
- * growing.
+ * Whether a number, a list or an inbox has begun to rise in a search's states, so that a climb
+ * should test if it keeps growing.
  */
 export function mayGrow(stateSlots: StateSlots): boolean {
   return risingIn(stateSlots, recordsMin / 2).length > 0;
@@ -184,8 +209,8 @@ function risingIn(
   stateSlots: StateSlots,
   often = recordsMin,
 ): readonly (readonly [what: string, sizes: Sizes])[] {
-  // A size up to the number of processes is no sign of growth: a list of processes, or a message from each, gets that
-  // large.
+  // A size up to the number of processes is no sign of growth: a list of processes, or a message
+  // from each, gets that large.
   const usual = stateSlots.processes.length;
   const sizes = new Map<string, Sizes>();
   for (const { what, size } of sizesIn(stateSlots)) {
@@ -211,8 +236,8 @@ function risingIn(
 }
 
 /**
- * Whether a climb confirms that a value keeps growing. It continues the value's climb for at most `budget.work`. After
- * an interrupt (`budget.isLast`), it is enough that the value has risen far.
+ * Whether a climb confirms that a value keeps growing. It continues the value's climb for at most
+ * `budget.work`. After an interrupt (`budget.isLast`), it is enough that the value has risen far.
  */
 function isConfirmed(
   { model }: StateSlots,
@@ -232,8 +257,8 @@ function isConfirmed(
 }
 
 /**
- * For each model and each name of a value: its running climb, or whether that climb has confirmed growth. They are
- * cached, because a running check asks repeatedly.
+ * For each model and each name of a value: its running climb, or whether that climb has confirmed
+ * growth. They are cached, because a running check asks repeatedly.
  */
 const climbs = new WeakMap<Model, Map<string, GrowthProbe | boolean>>();
 
@@ -248,14 +273,14 @@ function sizeOf(value: unknown): number {
 }
 
 /**
- * To find Sets with equal items, only this many of each process's latest contexts are read: such items accumulate as a
- * search goes deeper.
+ * To find Sets with equal items, only this many of each process's latest contexts are read: such
+ * items accumulate as a search goes deeper.
  */
 const lastContextsMax = 500;
 
 /**
- * Finds the context keys that hold a Set with equal items, which grows although its content seems the same. Messages
- * can't contain Sets.
+ * Finds the context keys that hold a Set with equal items, which grows although its content seems
+ * the same. Messages can't contain Sets.
  */
 export function setsWithEqualItems(stateSlots: StateSlots): readonly Growth[] {
   const found = new Map<string, Growth>();
@@ -292,8 +317,8 @@ function sizeWithEqualItems(value: unknown): number {
 }
 
 /**
- * Whether `what` names messages that the covering search can handle: they neither wait in a queue nor are read by a
- * property.
+ * Whether `what` names messages that the covering search can handle: they neither wait in a queue
+ * nor are read by a property.
  */
 function isCoverable(what: string, stateSlots: StateSlots): boolean {
   const { model, messageTable, queries, channels, tables } = stateSlots;
@@ -323,19 +348,21 @@ interface Sizes {
   seen: number;
   records: number;
   /**
-   * How many sizes of this value had been seen when it reached its current maximum. If that was long ago, the value has
-   * stopped growing.
+   * How many sizes of this value had been seen when it reached its current maximum. If that was
+   * long ago, the value has stopped growing.
    */
   lastRecord: number;
   most: number;
 }
 
-/** The sizes of inboxes, context fields and channels, in the order in which the search found them. */
+/**
+ * The sizes of inboxes, context fields and channels, in the order in which the search found them.
+ */
 function* sizesIn(stateSlots: StateSlots): Generator<SizedPart> {
   const { model, tables, processes, channels, inboxes } = stateSlots;
   for (const { name, slot } of chartsIn(stateSlots)) {
-    // Inboxes are skipped in a network with the order `set`: they hold no copies, so they only grow if the messages
-    // differ.
+    // Inboxes are skipped in a network with the order `set`: they hold no copies, so they only grow
+    // if the messages differ.
     const mayAddCopies = slot < processes.length && model.network.order !== 'set';
     for (const inbox of mayAddCopies ? partsIn(stateSlots, slot, 'inboxes') : [])
       yield { what: `messages to ${name}`, size: inboxes.items(inbox).length };

@@ -1,6 +1,6 @@
 /**
- * What a search can report to the ledger of a check. `judge` in `check/ledger.ts` derives each verdict from these
- * entries.
+ * What a search can report to the ledger of a check. `judge` in `check/ledger.ts` derives each
+ * verdict from these entries.
  */
 import type { EarlyEnding, SearchName } from './outcome.ts';
 import type { PropertyResult, Scope } from '../engine/verdict/verdict.ts';
@@ -13,8 +13,8 @@ export type LedgerEntry =
   | Suspicion
   | Undecided
   /**
-   * A search that the check needed couldn't finish. `by` is the caller's limit, or `work` if the search gave up by
-   * itself.
+   * A search that the check needed couldn't finish. `by` is the caller's limit, or `work` if the
+   * search gave up by itself.
    */
   | { readonly kind: 'stopped'; readonly by: EarlyEnding | 'work' }
   /** The bounds that the user has declared. Without this entry, only a proof passes. */
@@ -30,12 +30,18 @@ interface Claim {
 /** A counterexample or a witness that was replayed. */
 export interface FoundRun extends Claim {
   readonly kind: 'run';
-  /** The counterexample or witness. Undefined if the entry confirms that a `reachable` property has no witness. */
+  /**
+   * The counterexample or witness. Undefined if the entry confirms that a `reachable` property has
+   * no witness.
+   */
   readonly trace: Trace | undefined;
   readonly isShortest: boolean;
 }
 
-/** A search has covered all runs in the scope `within`, and has found no counterexample or, for a goal, no witness. */
+/**
+ * A search has covered all runs in the scope `within`, and has found no counterexample or, for a
+ * goal, no witness.
+ */
 export interface NoRun extends Claim {
   readonly kind: 'no run';
   readonly within: Scope;
@@ -43,15 +49,15 @@ export interface NoRun extends Claim {
 }
 
 /**
- * A sign of a violation that keeps a property from passing. A search that covers the scope `within` and finds no
- * counterexample dismisses it.
+ * A sign of a violation that keeps a property from passing. A search that covers the scope `within`
+ * and finds no counterexample dismisses it.
  */
 export interface Suspicion extends Claim {
   readonly kind: 'suspicion';
   readonly within: Scope;
   /**
-   * Present if the property is violated at the moments that `within` covers, but may hold once steps can happen between
-   * or after these moments.
+   * Present if the property is violated at the moments that `within` covers, but may hold once
+   * steps can happen between or after these moments.
    */
   readonly violation?: GridViolation;
   readonly notes?: ResultNotes;
@@ -60,13 +66,13 @@ export interface Suspicion extends Claim {
 /** A cycle, a deadlock, a trap or an unreached goal that a search in ticks has found. */
 export interface GridViolation extends Pick<FoundRun, 'trace' | 'isShortest'> {
   /**
-   * Whether the violation may disappear if steps can also happen between two ticks. For example, a step at half a tick
-   * may reach a goal that no run in whole ticks reaches.
+   * Whether the violation may disappear if steps can also happen between two ticks. For example, a
+   * step at half a tick may reach a goal that no run in whole ticks reaches.
    */
   readonly needsAllMoments: boolean;
   /**
-   * True if the violation, such as a deadlock, is only real if nothing happens at any later time either. The search has
-   * only tried some of those later times.
+   * True if the violation, such as a deadlock, is only real if nothing happens at any later time
+   * either. The search has only tried some of those later times.
    */
   readonly needsLaterTimes?: boolean;
   /** True if the user's horizon has cut off the run, so that no later time was tried. */
@@ -74,8 +80,8 @@ export interface GridViolation extends Pick<FoundRun, 'trace' | 'isShortest'> {
 }
 
 /**
- * A search has visited all states in the scope `within`, and still can't decide the property. This entry also keeps the
- * property from passing within a smaller scope, such as a lower bound on runs.
+ * A search has visited all states in the scope `within`, and still can't decide the property. This
+ * entry also keeps the property from passing within a smaller scope, such as a lower bound on runs.
  */
 export interface Undecided extends Claim {
   readonly kind: 'undecided';
@@ -83,23 +89,34 @@ export interface Undecided extends Claim {
   readonly notes?: ResultNotes;
 }
 
-/** The explanations that an entry passes on to the result of its property, such as why the verdict is unknown. */
+/**
+ * The explanations that an entry passes on to the result of its property, such as why the verdict
+ * is unknown.
+ */
 export type ResultNotes = Pick<PropertyResult, 'why' | 'cutOff' | 'copiesMax'>;
 
-/** What a search has learned that can change a result. A `ModelFact`, in contrast, only guides the schedule. */
+/**
+ * What a search has learned that can change a result. A `ModelFact`, in contrast, only guides the
+ * schedule.
+ */
 export type LedgerFact =
-  /** The zone search could only decide the property with a run in which a counter gets to `behind`, and has found none. */
+  /**
+   * The zone search could only decide the property with a run in which a counter gets to `behind`,
+   * and has found none.
+   */
   | { readonly kind: 'ceiling'; readonly property: string; readonly behind: number }
   /**
-   * The climb has looked beyond the check's limits. It has continued the runs that a bound cut off before their
-   * liveness goal, and has raised a counter as high as `most`.
+   * The climb has looked beyond the check's limits. It has continued the runs that a bound cut off
+   * before their liveness goal, and has raised a counter as high as `most`.
    */
   | { readonly kind: 'climbed'; readonly most: number }
   /**
-   * No comparison of two times changes its answer at another distance than `changesMs`. The zone search reports this
-   * if it could analyze all the code that it has met.
+   * No comparison of two times changes its answer at another distance than `changesMs`. The zone
+   * search reports this if it could analyze all the code that it has met.
    */
   | { readonly kind: 'thresholds'; readonly changesMs: readonly number[] };
 
-/** All entries of a check. A single entry decides nothing, because another entry may overrule it. */
+/**
+ * All entries of a check. A single entry decides nothing, because another entry may overrule it.
+ */
 export type Ledger = readonly LedgerEntry[];

@@ -1,6 +1,7 @@
 /**
- * What a running search can find out about a model, apart from its verdicts. The schedule keeps these facts in the
- * ledger, and chooses the searches by them. So one search can profit from another without importing it.
+ * What a running search can find out about a model, apart from its verdicts. The schedule keeps
+ * these facts in the ledger, and chooses the searches by them. So one search can profit from
+ * another without importing it.
  */
 import type { RunBound } from '../engine/verdict/run-bound.ts';
 import type { ConfirmedGrowth } from './growth.ts';
@@ -18,8 +19,9 @@ type SizeFact =
       /** For each depth of a breadth-first search, the number of states at all smaller depths. */
       readonly statesBefore: readonly number[];
       /**
-       * A lower bound on the bytes per stored state, to predict whether all states fit into memory. 0 if the search
-       * drops obsolete messages: it may then store fewer states than the model has, so there is no prediction.
+       * A lower bound on the bytes per stored state, to predict whether all states fit into memory.
+       * 0 if the search drops obsolete messages: it may then store fewer states than the model has,
+       * so there is no prediction.
        */
       readonly stateBytes: number;
     }
@@ -31,7 +33,10 @@ type MessageFact =
   | { readonly kind: 'no messages' }
   /** Some loop adds messages and can be repeated forever, so no search can store every state. */
   | { readonly kind: 'unbounded messages' }
-  /** No message is ever obsolete, so a search that drops obsolete messages only repeats the plain search. */
+  /**
+   * No message is ever obsolete, so a search that drops obsolete messages only repeats the plain
+   * search.
+   */
   | { readonly kind: 'no obsolete messages' };
 
 type GrowthFact =
@@ -47,41 +52,67 @@ type GrowthFact =
   | {
       readonly kind: 'followed waits';
       /**
-       * How many results of liveness properties the climb has followed up. In each, a bound had cut off a run before
-       * its goal, and the climb has continued that run to look for a livelock.
+       * How many results of liveness properties the climb has followed up. In each, a bound had cut
+       * off a run before its goal, and the climb has continued that run to look for a livelock.
        */
       readonly count: number;
-      /** Whether every property of the model looks like a livelock in random runs, so that none can pass. */
+      /**
+       * Whether every property of the model looks like a livelock in random runs, so that none can
+       * pass.
+       */
       readonly areAllLivelocks: boolean;
     };
 
 /** How the numbers and the lengths of lists develop in long random runs. */
 interface Trend {
   readonly kind: 'trend';
-  /** Each number or list that has become large in the random runs, with the highest value or length so far. */
+  /**
+   * Each number or list that has become large in the random runs, with the highest value or length
+   * so far.
+   */
   readonly highest: readonly Pick<ConfirmedGrowth, 'what' | 'most'>[];
-  /** Whether a value is high and still rising, so that it will soon be known whether it keeps growing. */
+  /**
+   * Whether a value is high and still rising, so that it will soon be known whether it keeps
+   * growing.
+   */
   readonly isRising: boolean;
-  /** Whether the first random runs are over, no value has risen far, and no run is being kept from a liveness goal. */
+  /**
+   * Whether the first random runs are over, no value has risen far, and no run is being kept from a
+   * liveness goal.
+   */
   readonly isFlat: boolean;
-  /** Whether random runs are still raising a value that seems to keep growing, to see if it has a maximum. */
+  /**
+   * Whether random runs are still raising a value that seems to keep growing, to see if it has a
+   * maximum.
+   */
   readonly seeksCeiling: boolean;
   /** Whether the random runs have had all the work that was planned for them. */
   readonly isFinal: boolean;
 }
 
 type CoverageFact =
-  /** A search has covered all runs: with steps at any moment, not just at ticks, and however high counters get. */
+  /**
+   * A search has covered all runs: with steps at any moment, not just at ticks, and however high
+   * counters get.
+   */
   { readonly kind: 'all runs covered' } | CompletedBound | CompletedBudgets;
 
-/** The highest bound on the length of runs within which a search has visited all states and judged the properties. */
+/**
+ * The highest bound on the length of runs within which a search has visited all states and judged
+ * the properties.
+ */
 export interface CompletedBound {
   readonly kind: 'completed bound';
   readonly bound: RunBound;
   readonly outcome: SearchOutcome;
-  /** The transitions that the runs within the bound take, by their names in `Reached.transitions`. */
+  /**
+   * The transitions that the runs within the bound take, by their names in `Reached.transitions`.
+   */
   readonly reached: ReadonlySet<string>;
-  /** The number of states within this bound, divided by the number within the previous completed bound. */
+  /**
+   * The number of states within this bound, divided by the number within the previous completed
+   * bound.
+   */
   readonly factor: number;
   /** The work that it took to complete this bound, as `ownWorkOf` counts it. */
   readonly work: number;
@@ -94,20 +125,27 @@ export interface CompletedBudgets {
   readonly max: number;
   /** Whether no property is undecided within the budgets, so that the check can offer them. */
   readonly coversAll: boolean;
-  /** The transitions that the runs within the budgets take, by their names in `Reached.transitions`. */
+  /**
+   * The transitions that the runs within the budgets take, by their names in `Reached.transitions`.
+   */
   readonly reached: () => ReadonlySet<string>;
   /**
-   * An estimate of the work that all checks with budgets will have done once the next higher budget is checked, too.
+   * An estimate of the work that all checks with budgets will have done once the next higher budget
+   * is checked, too.
    */
   readonly nextWork: number;
 }
 
 type ZoneFact =
   | Comparisons
-  /** Zones can't prove anything in this model. `isBoundTheCause` is true if only a user's bound prevents a proof. */
+  /**
+   * Zones can't prove anything in this model. `isBoundTheCause` is true if only a user's bound
+   * prevents a proof.
+   */
   | { readonly kind: 'no proof by zones'; readonly isBoundTheCause: boolean }
   /**
-   * How many zones the model has. `isHigh` is true for thousands: a search in ticks would then have millions of states.
+   * How many zones the model has. `isHigh` is true for thousands: a search in ticks would then have
+   * millions of states.
    */
   | { readonly kind: 'zone count'; readonly isHigh: boolean }
   /** The zones of the model exceed one of the caller's limits. */
@@ -117,7 +155,9 @@ type ZoneFact =
 interface Comparisons {
   readonly kind: 'comparisons';
   readonly hasCounters: boolean;
-  /** The highest constant with which the code compares a counter. Infinity if no counter was found. */
+  /**
+   * The highest constant with which the code compares a counter. Infinity if no counter was found.
+   */
   readonly counterMax: number;
   /** The durations with which the code compares times, such as the length of a lease. */
   readonly durationsMs: ReadonlySet<number>;

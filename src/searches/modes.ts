@@ -1,10 +1,16 @@
-/** The options that choose how to search, such as `--symbolic` or `--workers`, and which of them can be combined. */
+/**
+ * The options that choose how to search, such as `--symbolic` or `--workers`, and which of them can
+ * be combined.
+ */
 import { FaultlineError } from '../base/errors.ts';
 import type { Model } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import type { AsyncCheckOptions } from './options.ts';
 
-/** A search option that the user can set, such as `--symbolic` or `--workers`. A check can combine several. */
+/**
+ * A search option that the user can set, such as `--symbolic` or `--workers`. A check can combine
+ * several.
+ */
 export type SearchMode =
   | 'auto'
   | 'plain'
@@ -20,36 +26,48 @@ export type SearchMode =
   | 'depthMax'
   | 'eventsMax';
 
-/** The names of the command-line options that choose how to search, such as `symbolic` for `--symbolic`. */
+/**
+ * The names of the command-line options that choose how to search, such as `symbolic` for
+ * `--symbolic`.
+ */
 type SearchFlag = 'search' | Exclude<SearchMode, 'auto' | 'plain'>;
 
 /**
- * Describes a search option such as `--symbolic`: how to ask for it, what it does, and which other options it excludes
- * or ignores.
+ * Describes a search option such as `--symbolic`: how to ask for it, what it does, and which other
+ * options it excludes or ignores.
  */
 export interface SearchModeRow {
   /**
-   * How to ask for this search option on the command line: the flag's name and its value, if it needs one.
-   * `['search', 'auto']` stands for `--search auto`.
+   * How to ask for this search option on the command line: the flag's name and its value, if it
+   * needs one. `['search', 'auto']` stands for `--search auto`.
    */
   readonly flag: readonly [name: SearchFlag, value?: string];
-  /** How to ask for this search option in code, such as `search: 'auto'`. Undefined if only the command line has it. */
+  /**
+   * How to ask for this search option in code, such as `search: 'auto'`. Undefined if only the
+   * command line has it.
+   */
   readonly option: string | undefined;
-  /** What this search option does, as a phrase that can follow "can't" in an error, such as `use several threads`. */
+  /**
+   * What this search option does, as a phrase that can follow "can't" in an error, such as
+   * `use several threads`.
+   */
   readonly does: string;
   readonly decidesLiveness: boolean;
   /**
-   * The search options that are an error together with this one. `as` begins the error message, as in "A symbolic
-   * search". Two options that exclude each other are only listed under one of them.
+   * The search options that are an error together with this one. `as` begins the error message, as
+   * in "A symbolic search". Two options that exclude each other are only listed under one of them.
    */
   readonly excludes?: { readonly as: string; readonly modes: readonly (SearchMode | 'machine')[] };
-  /** The search options that have no effect if this one is set, too. For example, `lowMemory` ignores `workers`. */
+  /**
+   * The search options that have no effect if this one is set, too. For example, `lowMemory`
+   * ignores `workers`.
+   */
   readonly ignores: readonly SearchMode[];
 }
 
 /**
- * The table of all search options, such as `--symbolic` and `--workers`. The errors about incompatible options, the
- * choice of searches, and the table in the manual are derived from it.
+ * The table of all search options, such as `--symbolic` and `--workers`. The errors about
+ * incompatible options, the choice of searches, and the table in the manual are derived from it.
  */
 export const searchModes: Readonly<Record<SearchMode, SearchModeRow>> = {
   auto: {
@@ -102,8 +120,8 @@ export const searchModes: Readonly<Record<SearchMode, SearchModeRow>> = {
     does: 'store states without their predecessors',
     decidesLiveness: true,
     excludes: { as: 'A search for low memory', modes: ['checkpoint'] },
-    // `lowMemory` ignores `workers`: threads need the parent of each state to choose the first of several paths, and
-    // `lowMemory` stores no parents.
+    // `lowMemory` ignores `workers`: threads need the parent of each state to choose the first of
+    // several paths, and `lowMemory` stores no parents.
     ignores: ['auto', 'workers'],
   },
   workers: {
@@ -174,10 +192,11 @@ export const searchModes: Readonly<Record<SearchMode, SearchModeRow>> = {
 };
 
 /**
- * The bound on timeouts and stimuli that the options or the protocol set. With the option `depthMax`, the protocol's
- * bound is ignored.
+ * The bound on timeouts and stimuli that the options or the protocol set. With the option
+ * `depthMax`, the protocol's bound is ignored.
  *
- * @throws FaultlineError `FL108` for an invalid number, `FL403` for an option that excludes the bound.
+ * @throws FaultlineError `FL108` for an invalid number, `FL403` for an option that excludes the
+ *   bound.
  */
 export function eventsMaxOf(
   { protocol, parameters }: Model,
@@ -199,7 +218,10 @@ export function eventsMaxOf(
   return eventsMax;
 }
 
-/** The names of the search options that are set in `options`, such as `lowMemory` for `search: 'depth-first'`. */
+/**
+ * The names of the search options that are set in `options`, such as `lowMemory` for
+ * `search: 'depth-first'`.
+ */
 export function modesIn(options: AsyncCheckOptions): readonly SearchMode[] {
   const isAsked: Partial<Record<SearchMode, boolean>> = {
     auto: options.search === 'auto',
@@ -217,9 +239,11 @@ export function modesIn(options: AsyncCheckOptions): readonly SearchMode[] {
 }
 
 /**
- * Throws if the user has set two search options that exclude each other, such as `symbolic` and `workers`.
+ * Throws if the user has set two search options that exclude each other, such as `symbolic` and
+ * `workers`.
  *
- * @param nameOf - Gives an option's name as the user has written it, for the error. By default, its name in code.
+ * @param nameOf - Gives an option's name as the user has written it, for the error. By default, its
+ *   name in code.
  * @throws FaultlineError `FL403`.
  */
 export function requireCompatible(
@@ -245,8 +269,8 @@ export function requireCompatible(
 }
 
 /**
- * The search options that the user has set but that have no effect, each with the option that overrides it. For
- * example, `workers` has no effect because of `lowMemory`.
+ * The search options that the user has set but that have no effect, each with the option that
+ * overrides it. For example, `workers` has no effect because of `lowMemory`.
  */
 export function ignoredModes(
   modes: readonly SearchMode[],
@@ -258,8 +282,8 @@ export function ignoredModes(
 }
 
 /**
- * Whether a check alternates between several searches. It doesn't for a single machine, which has nothing that the
- * other searches could reduce.
+ * Whether a check alternates between several searches. It doesn't for a single machine, which has
+ * nothing that the other searches could reduce.
  */
 export function takesTurns(
   modes: readonly SearchMode[],

@@ -15,51 +15,54 @@ export interface CheckOptions
     Omit<SearchOptions, 'batchMin' | 'copies' | 'isPauseDue' | 'order' | 'search' | 'workers'>,
     FindingOptions {
   /**
-   * `breadth-first` is the plain search, whose depth and counts other tools can reproduce. `depth-first` is the same
-   * with less memory, but can't use several threads or save checkpoints. By default, the result is that of the plain
-   * search, unless its states are too many for the limits, or never end. Then it is that of `auto`.
+   * `breadth-first` is the plain search, whose depth and counts other tools can reproduce.
+   * `depth-first` is the same with less memory, but can't use several threads or save checkpoints.
+   * By default, the result is that of the plain search, unless its states are too many for the
+   * limits, or never end. Then it is that of `auto`.
    *
-   * With `auto`, the plain search takes turns with the symbolic one, with reductions and with random walks, as in
-   * `faultline check`. This decides far larger models. An option that names a search, or limits the depth, means that
-   * search alone.
+   * With `auto`, the plain search takes turns with the symbolic one, with reductions and with
+   * random walks, as in `faultline check`. This decides far larger models. An option that names a
+   * search, or limits the depth, means that search alone.
    */
   readonly search?: SearchOptions['search'] | 'auto';
   /**
-   * Lets each process take some stimuli or timers at most this often, such as `{ writer: { begin: 3 } }`. They add to
-   * the protocol's `budgets`, and replace those of the same sources. If something still keeps growing, the verdict is
-   * `unknown`, and offers further budgets.
+   * Lets each process take some stimuli or timers at most this often, such as
+   * `{ writer: { begin: 3 } }`. They add to the protocol's `budgets`, and replace those of the same
+   * sources. If something still keeps growing, the verdict is `unknown`, and offers further
+   * budgets.
    */
   readonly budgets?: Budgets | undefined;
   /**
-   * Checks only the runs with at most this many timeouts and stimuli. A timed model counts ticks instead of timeouts.
-   * By default, it is the protocol's `eventsMax`.
+   * Checks only the runs with at most this many timeouts and stimuli. A timed model counts ticks
+   * instead of timeouts. By default, it is the protocol's `eventsMax`.
    */
   readonly eventsMax?: number | undefined;
   /**
-   * If messages pile up, liveness, deadlocks and traps pass with at most this many copies of each message in flight. Only
-   * the default search applies it. By default, it is the protocol's `copiesMax`.
+   * If messages pile up, liveness, deadlocks and traps pass with at most this many copies of each
+   * message in flight. Only the default search applies it. By default, it is the protocol's
+   * `copiesMax`.
    */
   readonly copiesMax?: number | undefined;
   /**
-   * If the code reads the clock and has no proof, the check passes although waits of more milliseconds are only sampled.
-   * By default, it is the protocol's `sampledAfterMs`.
+   * If the code reads the clock and has no proof, the check passes although waits of more
+   * milliseconds are only sampled. By default, it is the protocol's `sampledAfterMs`.
    */
   readonly sampledAfterMs?: number | undefined;
   /** Checks only the properties with these names. By default, all. */
   readonly only?: readonly string[] | undefined;
   /**
-   * Ends the check after this time, with what it has decided by then: a number of milliseconds, or a text such as
-   * `'30s'`. The result then has the ending `interrupted`, and `isTimeUp`.
+   * Ends the check after this time, with what it has decided by then: a number of milliseconds, or
+   * a text such as `'30s'`. The result then has the ending `interrupted`, and `isTimeUp`.
    */
   readonly timeMax?: number | `${number}${'ms' | 's' | 'm' | 'h'}` | undefined;
   /**
-   * The number of threads for the plain search, or `auto` for one per core. The result is the same for any number. By
-   * default, one thread searches.
+   * The number of threads for the plain search, or `auto` for one per core. The result is the same
+   * for any number. By default, one thread searches.
    */
   readonly workers?: SearchOptions['workers'] | number | 'auto';
   /**
-   * Merges states that differ only by a permutation of processes whose role is declared `symmetric`. False by
-   * default. Liveness properties then stay undecided.
+   * Merges states that differ only by a permutation of processes whose role is declared
+   * `symmetric`. False by default. Liveness properties then stay undecided.
    */
   readonly symmetry?: boolean | undefined;
 }
@@ -67,17 +70,24 @@ export interface CheckOptions
 /** The additional options of an asynchronous check. */
 export interface AsyncCheckOptions extends CheckOptions, SliceOptions<CheckProgress> {
   /**
-   * Holds sets of states as decision diagrams, if the plain search doesn't end within a moment. This reaches far larger
-   * models where many similar processes talk to a hub, and gives the same verdicts.
+   * Holds sets of states as decision diagrams, if the plain search doesn't end within a moment.
+   * This reaches far larger models where many similar processes talk to a hub, and gives the same
+   * verdicts.
    */
   readonly symbolic?: boolean | undefined;
-  /** Adds {@link CheckResult.profile} to the result of a search that isn't symbolic. False by default. */
+  /**
+   * Adds {@link CheckResult.profile} to the result of a search that isn't symbolic. False by
+   * default.
+   */
   readonly profile?: boolean | undefined;
-  /** Called regularly during the search, with a function that finds the two parts of the state with the most values. */
+  /**
+   * Called regularly during the search, with a function that finds the two parts of the state with
+   * the most values.
+   */
   readonly onLargest?: ((findLargest: () => readonly ValueCount[]) => void) | undefined;
   /**
-   * Called after 10 000 states and whenever their number has grown by half, with a function that finds out what keeps
-   * growing.
+   * Called after 10 000 states and whenever their number has grown by half, with a function that
+   * finds out what keeps growing.
    */
   readonly onGrowth?: ((findGrowth: () => readonly Growth[]) => void) | undefined;
   /** Called regularly. If it returns true, the check stops as it does at `bytesMax`. */
@@ -85,8 +95,8 @@ export interface AsyncCheckOptions extends CheckOptions, SliceOptions<CheckProgr
   /** Called regularly. If it returns true, the check stops as it does at `statesMax`. */
   readonly isOutOfTime?: (() => boolean) | undefined;
   /**
-   * If true, `onProgress` is only called after whole slices, and not in the pauses that `isPauseDue` causes. Its calls
-   * then don't depend on the clock.
+   * If true, `onProgress` is only called after whole slices, and not in the pauses that
+   * `isPauseDue` causes. Its calls then don't depend on the clock.
    *
    * @internal
    */
@@ -94,36 +104,36 @@ export interface AsyncCheckOptions extends CheckOptions, SliceOptions<CheckProgr
   /** Whether `timeMax` has passed. @internal */
   readonly isTimeUp?: (() => boolean) | undefined;
   /**
-   * Returns the fraction of the caller's time, such as a test's timeout, that is used up. If the plain search may miss
-   * that deadline, other searches join it.
+   * Returns the fraction of the caller's time, such as a test's timeout, that is used up. If the
+   * plain search may miss that deadline, other searches join it.
    *
    * @internal
    */
   readonly timeUsed?: (() => number) | undefined;
   /**
-   * Whether the caller has only some seconds, so that the extra searches with shorter ticks or older times get less
-   * work.
+   * Whether the caller has only some seconds, so that the extra searches with shorter ticks or
+   * older times get less work.
    *
    * @internal
    */
   readonly isBrief?: boolean | undefined;
   /**
-   * The name of the mutant, if the model is one. A mutant may act on messages that are obsolete in the original
-   * protocol.
+   * The name of the mutant, if the model is one. A mutant may act on messages that are obsolete in
+   * the original protocol.
    *
    * @internal
    */
   readonly mutant?: string | undefined;
   /**
-   * If true, the result for a model that reads the clock has aging's numbers of states. By default, it has those of the
-   * search up to the horizon.
+   * If true, the result for a model that reads the clock has aging's numbers of states. By default,
+   * it has those of the search up to the horizon.
    *
    * @internal
    */
   readonly agesFirst?: boolean | undefined;
   /**
-   * If true, the check of a model that reads the clock ends soon after a proof, without counting all states up to the
-   * horizon.
+   * If true, the check of a model that reads the clock ends soon after a proof, without counting
+   * all states up to the horizon.
    *
    * @internal
    */
@@ -136,7 +146,10 @@ export interface FindingOptions {
   readonly stuck?: 'warning' | 'error' | undefined;
   /** With `error`, an event or message that a state ignores is a violation. `note` by default. */
   readonly ignored?: 'note' | 'error' | undefined;
-  /** Whether a single machine must go on as before if it is stored and restored, in every state. False by default. */
+  /**
+   * Whether a single machine must go on as before if it is stored and restored, in every state.
+   * False by default.
+   */
   readonly restore?: boolean | undefined;
 }
 
@@ -145,13 +158,22 @@ export interface AidedOptions extends AsyncCheckOptions {
   readonly aids: SearchAids;
 }
 
-/** The functions that one search needs from another. The check passes them in, so that no search imports another. */
+/**
+ * The functions that one search needs from another. The check passes them in, so that no search
+ * imports another.
+ */
 export interface SearchAids {
   /** Makes the reduction for the option `symmetry`. */
   readonly reduceBySymmetry: () => NonNullable<Features['canonicalForm']>;
-  /** The work of the symmetry reduction, for a search of `system` that has generated this many states. */
+  /**
+   * The work of the symmetry reduction, for a search of `system` that has generated this many
+   * states.
+   */
   readonly workOfSymmetry: (system: System, generated: number) => number;
   readonly probeGrowth: StartGrowthProbe;
-  /** The limit on states if the options set no `statesMax`. Only the model of a single machine has such a default. */
+  /**
+   * The limit on states if the options set no `statesMax`. Only the model of a single machine has
+   * such a default.
+   */
   readonly defaultStatesMax: (model: Model) => number | undefined;
 }

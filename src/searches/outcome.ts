@@ -8,7 +8,10 @@ import type { SearchRun } from '../engine/verdict/search-run.ts';
 import type { ValueCount } from './value-counts.ts';
 import type { RunBound } from '../engine/verdict/run-bound.ts';
 
-/** What a search has found. It has no overall verdict: `conclude` derives that, and makes the result of the check. */
+/**
+ * What a search has found. It has no overall verdict: `conclude` derives that, and makes the result
+ * of the check.
+ */
 export interface SearchOutcome extends SearchResult {
   /** The values that kept growing until the search was stopped, or chose a bound. */
   readonly growth: readonly Growth[];
@@ -16,27 +19,39 @@ export interface SearchOutcome extends SearchResult {
   readonly largest?: readonly ValueCount[];
   readonly hindrance?: Hindrance;
   /**
-   * The tables of computed steps, which the audits of the spec read. There is one entry per search that has taken
-   * turns, and none if the model doesn't start.
+   * The tables of computed steps, which the audits of the spec read. There is one entry per search
+   * that has taken turns, and none if the model doesn't start.
    */
   readonly knownSteps: readonly KnownSteps[];
-  /** Finds out which parts of the spec were exercised. The first call can take as long as the search. */
+  /**
+   * Finds out which parts of the spec were exercised. The first call can take as long as the
+   * search.
+   */
   readonly measureCoverage: () => SpecCoverage;
   /** The search with its stored states, if it has stored them one by one. */
   readonly run?: StoredRun | undefined;
   readonly doubts?: readonly SearchDoubt[];
-  /** The entries that decide the verdicts. If they are absent, `ledgerOf` derives them from `properties`. */
+  /**
+   * The entries that decide the verdicts. If they are absent, `ledgerOf` derives them from
+   * `properties`.
+   */
   readonly ledger?: Ledger;
 }
 
-/** A warning about something that a particular search couldn't cover. The result of the check shows it as a doubt. */
+/**
+ * A warning about something that a particular search couldn't cover. The result of the check shows
+ * it as a doubt.
+ */
 export type SearchDoubt =
   /**
-   * The premise of a property was only seen to be true in a simplified model, in which delivered messages stay in
-   * flight. It may never be true in a real run.
+   * The premise of a property was only seen to be true in a simplified model, in which delivered
+   * messages stay in flight. It may never be true in a real run.
    */
   | { readonly kind: 'unseen premise'; readonly premise: string }
-  /** The value `what` keeps growing even within the user's bound on runs, so the search of that bound can't finish. */
+  /**
+   * The value `what` keeps growing even within the user's bound on runs, so the search of that
+   * bound can't finish.
+   */
   | { readonly kind: 'endless bound'; readonly counts: RunBound['counts']; readonly what: string }
   | { readonly kind: 'untested deadlocks' };
 
@@ -46,19 +61,26 @@ export type Hindrance =
   | { readonly kind: 'collection'; readonly name: string; readonly size: number }
   | { readonly kind: 'processes'; readonly role: string; readonly count: number };
 
-/** The view that other searches and the schedule have of a search that stores every state individually. */
+/**
+ * The view that other searches and the schedule have of a search that stores every state
+ * individually.
+ */
 export interface StoredRun extends SearchRun {
-  /** Whether the messages in flight are proved to be unbounded, so that the search can never visit all states. */
+  /**
+   * Whether the messages in flight are proved to be unbounded, so that the search can never visit
+   * all states.
+   */
   isEndless(): boolean;
 }
 
 /**
- * The searches that can take turns. `reduced` is the plain search without the messages that it infers to be
- * obsolete. `symmetric` also merges states that differ only by a permutation of symmetric processes. `covering` decides
- * safety for any number of equal messages, and `bounded` decides the other properties with a bound on these copies. If
- * something keeps growing, `cheapest` checks all runs up to a bound on timeouts and stimuli, and the `climb` samples
- * longer runs. `zones` decide safety, deadlocks and liveness for all times and counters. No result has a `long run`:
- * that name remains for programs that mention it.
+ * The searches that can take turns. `reduced` is the plain search without the messages that it
+ * infers to be obsolete. `symmetric` also merges states that differ only by a permutation of
+ * symmetric processes. `covering` decides safety for any number of equal messages, and `bounded`
+ * decides the other properties with a bound on these copies. If something keeps growing, `cheapest`
+ * checks all runs up to a bound on timeouts and stimuli, and the `climb` samples longer runs.
+ * `zones` decide safety, deadlocks and liveness for all times and counters. No result has a
+ * `long run`: that name remains for programs that mention it.
  */
 export type SearchName = (typeof searchNames)[number] | 'long run';
 
@@ -86,7 +108,10 @@ export interface SearchReport {
   readonly decided: readonly string[];
   /** The properties that this search has decided with a trace that may not be a shortest one. */
   readonly maybeLonger: readonly string[];
-  /** Why the search turned out not to suit the model, for example because symmetric processes aren't alike. */
+  /**
+   * Why the search turned out not to suit the model, for example because symmetric processes aren't
+   * alike.
+   */
   readonly refusal?: string;
   /** For the covering search: why it wasn't used at all, or not for some properties. */
   readonly unsuited?: string;
@@ -97,8 +122,8 @@ export interface KnownSteps {
   readonly tables: StateSlots;
   readonly isExplored: boolean;
   /**
-   * True if `tables` only has the steps of some sample runs. The zone search has no concrete states, so it replays such
-   * runs to give the audit steps to read.
+   * True if `tables` only has the steps of some sample runs. The zone search has no concrete
+   * states, so it replays such runs to give the audit steps to read.
    */
   readonly isRandom?: boolean;
   readonly properties: readonly string[];
@@ -112,20 +137,25 @@ export function isCutShort(ending: SearchResult['ending']): ending is EarlyEndin
   return ending !== 'complete' && ending !== 'stopped';
 }
 
-/** Builds `SearchOutcome.knownSteps` for a search that has computed all its steps in one set of tables. */
+/**
+ * Builds `SearchOutcome.knownSteps` for a search that has computed all its steps in one set of
+ * tables.
+ */
 export function knownStepsOf(found: SearchResult, tables: StateSlots): readonly KnownSteps[] {
   const properties = found.properties.map(({ name }) => name);
   return [{ tables, isExplored: found.isExplored, properties }];
 }
 
-/** An empty coverage, for a search that hasn't kept the states that it would need to measure one. */
+/**
+ * An empty coverage, for a search that hasn't kept the states that it would need to measure one.
+ */
 export function unknownCoverage(): SpecCoverage {
   return { complete: false, items: [] };
 }
 
 /**
- * Returns a function that calls `compute` once and caches the value. It then drops `compute`, whose closure may hold
- * all states in memory.
+ * Returns a function that calls `compute` once and caches the value. It then drops `compute`, whose
+ * closure may hold all states in memory.
  */
 export function once<Value>(compute: () => Value): () => Value {
   let pending: (() => Value) | undefined = compute;
@@ -138,8 +168,8 @@ export function once<Value>(compute: () => Value): () => Value {
 }
 
 /**
- * Whether a search has left out longer runs because of budgets, a bound, a depth or a default horizon. Anything that
- * the search hasn't seen may still happen in those runs.
+ * Whether a search has left out longer runs because of budgets, a bound, a depth or a default
+ * horizon. Anything that the search hasn't seen may still happen in those runs.
  */
 export function hasLongerRuns({
   bound,

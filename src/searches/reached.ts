@@ -1,7 +1,7 @@
 /**
- * Collects the transitions that the searches of a check have taken, and the longest delay, such as a timeout or a
- * lease, that they have met. The schedule chooses searches by that delay, and a result names the transitions that only
- * runs beyond its bound take.
+ * Collects the transitions that the searches of a check have taken, and the longest delay, such as
+ * a timeout or a lease, that they have met. The schedule chooses searches by that delay, and a
+ * result names the transitions that only runs beyond its bound take.
  */
 import type { ActionKind } from '../engine/system/action.ts';
 import type { StateSlots } from '../engine/system/state-slots.ts';
@@ -12,14 +12,14 @@ import type { Model } from '../protocol/model.ts';
 import type { SearchOutcome } from './outcome.ts';
 
 /**
- * For a delay of this many ticks or more, the zone search pays off, because one zone costs about as much as a hundred
- * states.
+ * For a delay of this many ticks or more, the zone search pays off, because one zone costs about as
+ * much as a hundred states.
  */
 const realTicksMin = 100;
 
 /**
- * The transitions that searches and random runs have taken, and the longest delay, such as a timeout, that they have
- * met.
+ * The transitions that searches and random runs have taken, and the longest delay, such as a
+ * timeout, that they have met.
  */
 export class Reached {
   /** The names of the transitions that were taken, each with its role: `on.write[0] of store`. */
@@ -33,21 +33,24 @@ export class Reached {
   }
 
   /**
-   * Whether the longest delay has so many ticks (`longWaitTicks`) that a complete search in ticks is unlikely to
-   * finish.
+   * Whether the longest delay has so many ticks (`longWaitTicks`) that a complete search in ticks
+   * is unlikely to finish.
    */
   get hasLongWait(): boolean {
     return (this.longestWait?.ticks ?? 0) >= longWaitTicks;
   }
 
-  /** Whether the longest delay has a hundred ticks or more, such as a lease of 45 s beside a poll of 100 ms. */
+  /**
+   * Whether the longest delay has a hundred ticks or more, such as a lease of 45 s beside a poll of
+   * 100 ms.
+   */
   get hasRealDurations(): boolean {
     return (this.longestWait?.ticks ?? 0) >= realTicksMin;
   }
 
   /**
-   * Whether a delay of a hundred ticks or more multiplies the states. A long timeout doesn't if a reply always cancels
-   * it soon.
+   * Whether a delay of a hundred ticks or more multiplies the states. A long timeout doesn't if a
+   * reply always cancels it soon.
    */
   get waitsLong(): boolean {
     if (!this.hasRealDurations) return false;

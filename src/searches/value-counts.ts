@@ -1,4 +1,7 @@
-/** Counts the values of each part of the state, so that a report can tell a user which data makes a model large. */
+/**
+ * Counts the values of each part of the state, so that a report can tell a user which data makes a
+ * model large.
+ */
 import { stateText } from '../engine/statechart/chart.ts';
 import type { LocalState } from '../engine/statechart/local-state.ts';
 import type { StateSlots } from '../engine/system/state-slots.ts';
@@ -7,8 +10,8 @@ import { partsIn } from '../engine/audit/found-values.ts';
 /** How many different values a part of the state has had. */
 export interface ValueCount {
   /**
-   * Which part of the state is counted: a key of a context, the active states of a chart, or the messages of one type
-   * that are in flight to a process.
+   * Which part of the state is counted: a key of a context, the active states of a chart, or the
+   * messages of one type that are in flight to a process.
    */
   readonly kind: 'key' | 'state' | 'messages';
   /** The context key, or the type of the messages. Empty if `kind` is `state`. */
@@ -16,8 +19,9 @@ export interface ValueCount {
   /** The role or the monitor that the part belongs to. For messages, the role of the receiver. */
   readonly of: string;
   /**
-   * The number of values in one process: the most of any process of the role. For messages, each combination that is in
-   * flight together is a value; in a fifo network, each content of one channel.
+   * The number of values in one process: the most of any process of the role. For messages, each
+   * combination that is in flight together is a value; in a fifo network, each content of one
+   * channel.
    */
   readonly values: number;
   /** Present if only a sample was counted, so that the part may have more values. */
@@ -25,17 +29,20 @@ export interface ValueCount {
 }
 
 /**
- * The number of local states and inboxes that `largestParts` samples. That is enough to tell the largest parts, and
- * takes a fraction of a second.
+ * The number of local states and inboxes that `largestParts` samples. That is enough to tell the
+ * largest parts, and takes a fraction of a second.
  */
 const sampleSize = 20_000;
 /**
- * `largestParts` halves its sample if unusually long inboxes hold this many messages in total, because they are slow to
- * read.
+ * `largestParts` halves its sample if unusually long inboxes hold this many messages in total,
+ * because they are slow to read.
  */
 const excessItemsMax = 500_000;
 
-/** The two parts of the state with the most values, from a sample. Parts with a single value are left out. */
+/**
+ * The two parts of the state with the most values, from a sample. Parts with a single value are
+ * left out.
+ */
 export function largestParts(stateSlots: StateSlots): readonly ValueCount[] {
   // Reading an inbox takes time in proportion to its length, so long inboxes get a smaller sample.
   const lengthFactor = 1 + stateSlots.inboxes.sizes.excessItems / excessItemsMax;
@@ -46,12 +53,15 @@ export function largestParts(stateSlots: StateSlots): readonly ValueCount[] {
 }
 
 /**
- * Counts the values that a search has found for each part of the state, as TLC does for each variable.
+ * Counts the values that a search has found for each part of the state, as TLC does for each
+ * variable.
  *
- * @param samplesMax - The most local states, inboxes or contents of a channel to look at for each slot.
+ * @param samplesMax - The most local states, inboxes or contents of a channel to look at for each
+ *   slot.
  * @returns The largest first.
  *
- * Cost: one look at each local state, inbox and content of a channel. It doesn't depend on the number of states.
+ * Cost: one look at each local state, inbox and content of a channel. It doesn't depend on the
+ * number of states.
  */
 export function valueCounts(stateSlots: StateSlots, samplesMax = Infinity): readonly ValueCount[] {
   const { tables, processes, monitors, channels, inboxes } = stateSlots;
@@ -89,13 +99,14 @@ export function valueCounts(stateSlots: StateSlots, samplesMax = Infinity): read
 }
 
 /**
- * The value of each part of a state as text, keyed by the part's kind and name, such as `key term` or `messages vote`.
+ * The value of each part of a state as text, keyed by the part's kind and name, such as `key term`
+ * or `messages vote`.
  */
 type Texts = ReadonlyMap<string, string>;
 
 /**
- * For each part of the state, the number of different values in a sample, compared as text. If the part is sometimes
- * absent, that counts as one more value.
+ * For each part of the state, the number of different values in a sample, compared as text. If the
+ * part is sometimes absent, that counts as one more value.
  */
 function distinctTexts(
   numbers: readonly number[],

@@ -7,26 +7,29 @@ import type { AsyncCheckOptions, CheckOptions } from '../searches/options.ts';
 import type { CheckResult } from '../check/result.ts';
 
 /**
- * After this fraction of the test's time, a check ends if its states seem to grow without bound. The remaining time is
- * for the report.
+ * After this fraction of the test's time, a check ends if its states seem to grow without bound.
+ * The remaining time is for the report.
  */
 const growthShare = 0.7;
 /**
- * How long before the test's timeout a search ends: a fraction of the test's time, clamped to a range of milliseconds.
- * A passing check needs that time for its audits.
+ * How long before the test's timeout a search ends: a fraction of the test's time, clamped to a
+ * range of milliseconds. A passing check needs that time for its audits.
  */
 const margin = { share: 0.25, minMs: 100, maxMs: 1500 };
 /** With a timeout shorter than this, a check has no time to try every finer time grid. */
 const briefMs = 30_000;
-/** If the test runner lets late tests pass, a growing value only ends a check once it has reached this size. */
+/**
+ * If the test runner lets late tests pass, a growing value only ends a check once it has reached
+ * this size.
+ */
 const endlessMin = 50;
 
 /**
- * Ends a check shortly before the running test would time out. A runner can't interrupt a check, because it blocks the
- * thread.
+ * Ends a check shortly before the running test would time out. A runner can't interrupt a check,
+ * because it blocks the thread.
  *
- * Some runners let a late test pass if it has never yielded. Under those runners, a check only ends if something seems
- * to grow forever.
+ * Some runners let a late test pass if it has never yielded. Under those runners, a check only ends
+ * if something seems to grow forever.
  */
 export class CheckDeadline {
   readonly #timeout = currentTimeout();
@@ -35,7 +38,9 @@ export class CheckDeadline {
   #isGrowing = false;
   #isAlone = false;
 
-  /** Adds the abort signal and the callbacks that enforce the deadline to the options of a check. */
+  /**
+   * Adds the abort signal and the callbacks that enforce the deadline to the options of a check.
+   */
   limiting(options: CheckOptions): AsyncCheckOptions {
     const timeout = this.#timeout;
     if (timeout === undefined) return options;
@@ -72,8 +77,8 @@ export class CheckDeadline {
   }
 
   /**
-   * Explains a missing verdict that the test's timeout has caused. Empty if there is a verdict, or the cause is
-   * another.
+   * Explains a missing verdict that the test's timeout has caused. Empty if there is a verdict, or
+   * the cause is another.
    */
   explainTimeout({ ending, verdict, growth, isTimeUp }: CheckResult): readonly string[] {
     const isLate = ending === 'interrupted' && verdict === 'unknown' && !isTimeUp;

@@ -1,4 +1,5 @@
-// These helpers have their own file because the public type declarations must compile without fast-check installed.
+// These helpers have their own file because the public type declarations must compile without
+// fast-check installed.
 import type { Arbitrary, Parameters, Property, RunDetails } from 'fast-check';
 
 type FastCheck = typeof import('fast-check');
@@ -17,7 +18,8 @@ function isVersion4(fc: FastCheck): fc is FastCheck & FastCheck4 {
 }
 
 /**
- * Runs a fast-check property and returns the details of the run. Version 5 of fast-check reports them only to plugins.
+ * Runs a fast-check property and returns the details of the run. Version 5 of fast-check reports
+ * them only to plugins.
  */
 export async function checkProperty<Values>(
   fc: FastCheck,

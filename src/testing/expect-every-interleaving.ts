@@ -11,11 +11,15 @@ import type { InterleavingResult, World } from './races/public-types.ts';
 import { shareText } from './share-text.ts';
 import { currentTimeout, longerTime, withinTimeout, type TestTimeout } from './test-timeout.ts';
 
-/** The options of {@link expectEveryInterleaving}. Each failure is tried at every step, in every schedule. */
+/**
+ * The options of {@link expectEveryInterleaving}. Each failure is tried at every step, in every
+ * schedule.
+ */
 export interface InterleavingOptions {
   /**
-   * How many tasks are killed, as by `kill -9`: their real connections close, and nothing that they do afterwards reaches a
-   * server or a wrapped client. A fake stays as it is, unless it uses `onKill`. Default: 0.
+   * How many tasks are killed, as by `kill -9`: their real connections close, and nothing that they
+   * do afterwards reaches a server or a wrapped client. A fake stays as it is, unless it uses
+   * `onKill`. Default: 0.
    */
   readonly kills?: number;
   /** How many requests or calls take effect and then fail with `ECONNRESET`. Default: 0. */
@@ -23,9 +27,10 @@ export interface InterleavingOptions {
   /** How many tasks run twice, as a webhook that is delivered again. Default: 0. */
   readonly redeliveries?: number;
   /**
-   * The durations of pauses, in milliseconds. A pause suspends all tasks while time passes, so that leases expire.
-   * `Date`, timers and the lifetimes of Redis keys follow, and so does `now()` in SQL. If a request reads a clock that
-   * can't be advanced, the result names the request. Default: none.
+   * The durations of pauses, in milliseconds. A pause suspends all tasks while time passes, so that
+   * leases expire. `Date`, timers and the lifetimes of Redis keys follow, and so does `now()` in
+   * SQL. If a request reads a clock that can't be advanced, the result names the request. Default:
+   * none.
    */
   readonly pauses?: readonly number[];
   /** How often a systematic schedule may interrupt a task that could continue. Default: 2. */
@@ -33,13 +38,17 @@ export interface InterleavingOptions {
   /** The maximum number of systematic schedules. Default: as many as there is time for. */
   readonly schedulesMax?: number;
   /**
-   * When the search ends, even in the middle of a schedule, in milliseconds. The first schedule gets at least a second.
+   * When the search ends, even in the middle of a schedule, in milliseconds. The first schedule
+   * gets at least a second.
    * Default: four fifths of the test's timeout; 10 seconds if it has none.
    */
   readonly timeMaxMs?: number;
   /** The number of random schedules after the systematic ones. Default: 100. */
   readonly runs?: number;
-  /** The number of runs in which requests overlap, as in a bare `Promise.all`, for races inside a server. Default: 50. */
+  /**
+   * The number of runs in which requests overlap, as in a bare `Promise.all`, for races inside a
+   * server. Default: 50.
+   */
   readonly freeRuns?: number;
   /** The seed of the random schedules. Default: 1. */
   readonly seed?: number;
@@ -53,12 +62,14 @@ export interface InterleavingOptions {
   readonly report?: (result: InterleavingResult) => void;
 }
 
-/** The error that fails a test of interleavings. Its message has a diagram of the failing schedule. */
+/**
+ * The error that fails a test of interleavings. Its message has a diagram of the failing schedule.
+ */
 export class InterleavingError extends Error {
   override readonly name = 'InterleavingError';
   /**
-   * Pass this as the option `schedule` to repeat the failure. Empty if the test failed in a free run, where requests
-   * overlap without a schedule.
+   * Pass this as the option `schedule` to repeat the failure. Empty if the test failed in a free
+   * run, where requests overlap without a schedule.
    */
   readonly schedule: readonly number[];
 
@@ -70,11 +81,11 @@ export class InterleavingError extends Error {
 }
 
 /**
- * Runs a test once for each order of its tasks' steps that has up to two preemptions, then in random orders, and then
- * with requests that overlap.
+ * Runs a test once for each order of its tasks' steps that has up to two preemptions, then in
+ * random orders, and then with requests that overlap.
  *
- * A step is a request to PostgreSQL, MySQL, Redis, MongoDB or an HTTP server, or a call of a wrapped client. The search ends
- * before the test's timeout, and prints whether it was complete.
+ * A step is a request to PostgreSQL, MySQL, Redis, MongoDB or an HTTP server, or a call of a
+ * wrapped client. The search ends before the test's timeout, and prints whether it was complete.
  *
  * @param test - Called once for each schedule. It must set up everything from scratch.
  * @returns The number of schedules.
@@ -130,19 +141,34 @@ const timeShare = 0.8;
 const timeDefaultMs = 10_000;
 /** The minimum duration of a search. With less time, even the first schedule might not finish. */
 const timeMinMs = 1200;
-/** A search starts new schedules only during this fraction of its time, so that the last schedule can finish. */
+/**
+ * A search starts new schedules only during this fraction of its time, so that the last schedule
+ * can finish.
+ */
 const beginningShare = 0.9;
-/** The fraction of the time for schedules that goes to random schedules if the systematic search won't finish. */
+/**
+ * The fraction of the time for schedules that goes to random schedules if the systematic search
+ * won't finish.
+ */
 const randomShare = 0.25;
-/** The largest fraction of a search's time that is reserved for free runs, in which requests overlap. */
+/**
+ * The largest fraction of a search's time that is reserved for free runs, in which requests
+ * overlap.
+ */
 const freeShareMax = 0.4;
-/** A search counts as incomplete if it has time for fewer than this many free runs (runs in which requests overlap). */
+/**
+ * A search counts as incomplete if it has time for fewer than this many free runs (runs in which
+ * requests overlap).
+ */
 const freeRunsMin = 10;
-/** In a test without sockets, free runs stop once this many of them have ordered the tasks in the same way. */
+/**
+ * In a test without sockets, free runs stop once this many of them have ordered the tasks in the
+ * same way.
+ */
 const equalRunsMax = 5;
 /**
- * The longest time that a free run really sleeps, however much time the test has. Real sleeps let the clocks of servers
- * advance, so a test without sockets needs less.
+ * The longest time that a free run really sleeps, however much time the test has. Real sleeps let
+ * the clocks of servers advance, so a test without sockets needs less.
  */
 const realSleepMaxMs = { withSockets: 30_000, without: 3000 };
 
@@ -177,10 +203,15 @@ class InterleavingSearch {
   readonly #failures: Failures;
   readonly #runner: ScheduleRunner;
   readonly #repeated: ReturnType<typeof decodeSchedule> | undefined;
-  /** The last moment at which a schedule may begin, and the end of the search, by the real clock. */
+  /**
+   * The last moment at which a schedule may begin, and the end of the search, by the real clock.
+   */
   readonly #lastBeginAt: number;
   readonly #endsAt: number;
-  /** The number of finished schedules, and their total duration without the first schedule, which is unusually slow. */
+  /**
+   * The number of finished schedules, and their total duration without the first schedule, which is
+   * unusually slow.
+   */
   readonly #tried = { count: 0, laterMs: 0 };
   #randomCount = 0;
   #freeCount = 0;
@@ -208,7 +239,8 @@ class InterleavingSearch {
       ignorePorts,
       format: this.#repeated?.format ?? latestFormat,
     });
-    // By default, the first schedule may take all of the test's time: it loads code and opens connections.
+    // By default, the first schedule may take all of the test's time: it loads code and opens
+    // connections.
     if (options.timeMaxMs !== undefined) this.#runner.endsAt = this.#endsAt;
   }
 
@@ -217,7 +249,8 @@ class InterleavingSearch {
   }
 
   /**
-   * What to report if the test times out now: the failure found so far, or else a sentence on the search's progress.
+   * What to report if the test times out now: the failure found so far, or else a sentence on the
+   * search's progress.
    */
   get progress(): string | Error {
     return this.#found?.() ?? this.#runner.progress;
@@ -257,8 +290,8 @@ class InterleavingSearch {
   }
 
   /**
-   * Handles a schedule that ran out of time. The test only fails if a failure was already found, no schedule has
-   * passed, or the schedule seems stuck.
+   * Handles a schedule that ran out of time. The test only fails if a failure was already found, no
+   * schedule has passed, or the schedule seems stuck.
    */
   #throwUnlessPassed({ progress, durationMs }: TimeOver): void {
     if (this.#found !== undefined) throw this.#found();
@@ -316,8 +349,8 @@ class InterleavingSearch {
   }
 
   /**
-   * Until when the first free run really sleeps, so that the clocks of servers advance too. 0 if there is no time for
-   * its sleeps.
+   * Until when the first free run really sleeps, so that the clocks of servers advance too. 0 if
+   * there is no time for its sleeps.
    */
   get #sleepsUntil(): number {
     const othersMs = 1.5 * Math.min(this.#freeWanted, freeRunsMin) * this.#scheduleMs;
@@ -352,7 +385,10 @@ class InterleavingSearch {
     }
   }
 
-  /** Runs the test repeatedly with overlapping requests instead of a schedule. Throws if the test fails. */
+  /**
+   * Runs the test repeatedly with overlapping requests instead of a schedule. Throws if the test
+   * fails.
+   */
   async #runFreely(): Promise<void> {
     const runner = this.#runner;
     const orders = new Map<string, number>();
@@ -371,8 +407,8 @@ class InterleavingSearch {
   }
 
   /**
-   * Looks for races in memory with further free runs, each of which gives a task a head start. Throws if the test
-   * fails.
+   * Looks for races in memory with further free runs, each of which gives a task a head start.
+   * Throws if the test fails.
    */
   async #runHeadStarts(): Promise<void> {
     for (const headStart of this.#runner.headStarts.slice(0, this.#freeWanted)) {
@@ -406,8 +442,8 @@ class InterleavingSearch {
     const isRepeated = this.#repeated !== undefined;
     const shortest = isRepeated ? outcome : await runner.shortened(outcome, this.#lastBeginAt);
     const again = await runner.withCallSites(shortest);
-    // A hang's error has the source lines of its tasks only in the rerun with call sites. Other errors have better
-    // stacks in the original run.
+    // A hang's error has the source lines of its tasks only in the rerun with call sites. Other
+    // errors have better stacks in the original run.
     const isHang = again.failure?.error instanceof HangError;
     const error = (isHang ? again : shortest).failure?.error;
     const repeats = again.failure !== undefined;
@@ -415,7 +451,8 @@ class InterleavingSearch {
   }
 
   /**
-   * Returns a function that creates the error. Creating the error writes an HTML file, so it is deferred until needed.
+   * Returns a function that creates the error. Creating the error writes an HTML file, so it is
+   * deferred until needed.
    */
   #errorOf(outcome: ScheduleOutcome, error: unknown, repeats: boolean): () => InterleavingError {
     return () => {

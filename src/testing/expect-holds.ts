@@ -17,19 +17,22 @@ import type { CheckOptions } from '../searches/options.ts';
 import type { CheckResult } from '../check/result.ts';
 
 /**
- * Fails the test if a protocol doesn't hold. The message is the report of the check, with a diagram of each
- * counterexample, and names a page that plays the most important one.
+ * Fails the test if a protocol doesn't hold. The message is the report of the check, with a diagram
+ * of each counterexample, and names a page that plays the most important one.
  *
- * Works with any test runner, because it throws an error. Violations declared in `expectations` are accepted. Reaching
- * a limit before every verdict is known is a failure. So is a check that the test has no time for: the message then
- * says what grows. If the check needs a bound that you haven't declared, the message has the line that accepts it. It
- * prints the same warnings as `faultline check`, such as a property that could not have failed, or a write to a
- * variable outside the charts.
+ * Works with any test runner, because it throws an error. Violations declared in `expectations` are
+ * accepted. Reaching a limit before every verdict is known is a failure. So is a check that the
+ * test has no time for: the message then says what grows. If the check needs a bound that you
+ * haven't declared, the message has the line that accepts it. It prints the same warnings as
+ * `faultline check`, such as a property that could not have failed, or a write to a variable
+ * outside the charts.
  *
  * @param protocol - Made by `defineProtocol`.
- * @param options - Size, parameters, mutation, faults, limits. For a large model, add `search: 'auto'`.
+ * @param options - Size, parameters, mutation, faults, limits. For a large model, add
+ *   `search: 'auto'`.
  * @returns The result of the check, for more assertions, such as the number of distinct states.
- * @throws Error if the verdict is `violated` or `unknown`; FaultlineError and SpecError like `checkSync`.
+ * @throws Error if the verdict is `violated` or `unknown`; FaultlineError and SpecError like
+ *   `checkSync`.
  *
  * @example it('holds for two participants, one of which may crash', () => { const { distinctStates } =
  * expectHolds(twoPhaseCommit, { size: 'tiny' }); expect(distinctStates).toBe(8041); });
@@ -61,12 +64,13 @@ export function expectHolds(protocol: Protocol, options: CheckOptions = {}): Che
 }
 
 /**
- * Fails the test if a mutation isn't caught: its property isn't violated, or not in the declared number of steps.
+ * Fails the test if a mutation isn't caught: its property isn't violated, or not in the declared
+ * number of steps.
  *
  * Caught mutations show that a protocol's properties can fail.
  *
- * @param mutation - The name of a mutation of the protocol. If you override its parameters, the number of steps isn't
- * compared.
+ * @param mutation - The name of a mutation of the protocol. If you override its parameters, the
+ *   number of steps isn't compared.
  * @param options - Size, parameters, faults, limits.
  * @returns The result of the check, including the counterexample.
  * @throws Error if the mutation isn't caught; FaultlineError and SpecError like `checkSync`.
@@ -100,7 +104,8 @@ export function expectCaught(
     throw failure(problem, checked, expectCaught);
   }
   const isAsDeclared = options.size === undefined && options.parameters === undefined;
-  // A mutation's declared number of steps assumes a search with a time horizon, where clock ticks count as steps.
+  // A mutation's declared number of steps assumes a search with a time horizon, where clock ticks
+  // count as steps.
   const isShortest =
     checked.result.traces === 'shortest' && found.trace?.model.clocks === undefined;
   const stepsFound = found.trace?.steps.length;

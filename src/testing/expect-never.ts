@@ -22,19 +22,20 @@ import type { CheckResult } from '../check/result.ts';
 export interface NeverOptions extends Omit<MachineNotes, 'name'>, Pick<CheckOptions, 'statesMax'> {}
 
 /**
- * Fails the test if an XState machine can get into a state that it must never reach. The message has a shortest list of
- * events that lead there.
+ * Fails the test if an XState machine can get into a state that it must never reach. The message
+ * has a shortest list of events that lead there.
  *
- * It tries every event in every state, and generates the payloads that you don't declare. Unlike `faultline check`, it
- * can't fit them to your types, which are gone when a test runs. If the machine has too many states, it tries every
- * list of events up to a length. If it passes, it warns on the console about what it generated or didn't reach.
+ * It tries every event in every state, and generates the payloads that you don't declare. Unlike
+ * `faultline check`, it can't fit them to your types, which are gone when a test runs. If the
+ * machine has too many states, it tries every list of events up to a length. If it passes, it warns
+ * on the console about what it generated or didn't reach.
  *
  * @param machine - A machine made by XState's `createMachine`. No protocol is needed.
  * @param isWrong - Whether a state is forbidden. It must depend on nothing but the state.
  * @returns The result of the check, for more assertions.
- * @throws Error if the machine gets there, or if that isn't known: a part of it can't be explored, no event left its
- * initial state, or `isWrong` asks for a state that other payloads or a higher limit may reach, or the test has too
- * little time. FaultlineError like `checkSync`.
+ * @throws Error if the machine gets there, or if that isn't known: a part of it can't be explored,
+ *   no event left its initial state, or `isWrong` asks for a state that other payloads or a higher
+ *   limit may reach, or the test has too little time. FaultlineError like `checkSync`.
  *
  * @example const cart = createMachine({ context: { items: 0 }, on: { add: { guard: ({ context }) => context.items < 3,
  * actions: assign({ items: ({ context }) => context.items + 1 }), }, }, }); it('never holds more than three items', ()
@@ -156,7 +157,10 @@ function fixOf({ ending, machine }: CheckResult, unreached: MachineFinding | und
     : `pass ${notes} as the options, with the values that occur in your program.`;
 }
 
-/** Warnings about what a search without a violation has skipped, such as states that it never reached. */
+/**
+ * Warnings about what a search without a violation has skipped, such as states that it never
+ * reached.
+ */
 function gapTexts(result: CheckResult): readonly string[] {
   const { machine, ending, distinctStates } = result;
   const lines = (machine?.findings ?? []).flatMap((finding) => {
@@ -182,8 +186,8 @@ function gapTexts(result: CheckResult): readonly string[] {
 }
 
 /**
- * A warning that lists the generated payloads and inputs. They may lie outside the declared types, or miss members of a
- * union.
+ * A warning that lists the generated payloads and inputs. They may lie outside the declared types,
+ * or miss members of a union.
  */
 function generatedValueTexts({ model }: CheckResult): readonly string[] {
   const { events = [], input, actors = {} } = model.protocol.machine!.assumed;

@@ -34,12 +34,18 @@ import { ChosenRuns, type FoundInRun } from '../searches/walks/chosen-runs.ts';
 import { followRarePath, isRarePath, takeRareRuns } from '../searches/climb/rare-runs.ts';
 import { withProbedHorizon } from '../engine/system/time/clock-probe.ts';
 
-/** The maximum number of consecutive steps for which a random run keeps the same priority order of actions. */
+/**
+ * The maximum number of consecutive steps for which a random run keeps the same priority order of
+ * actions.
+ */
 const timesMax = 30;
 
 /** The options for random runs, and for the trace of a violation. */
 export interface RunsOptions extends ModelChoices {
-  /** The number of runs. Default: 100, or with programs as many as fit into half of the test's timeout. */
+  /**
+   * The number of runs. Default: 100, or with programs as many as fit into half of the test's
+   * timeout.
+   */
   readonly runs?: number | undefined;
   /** The maximum number of steps in a run. Default: 200, or 300 with programs. */
   readonly stepsMax?: number | undefined;
@@ -74,19 +80,23 @@ export class ViolationError extends Error {
 }
 
 /**
- * Runs a protocol at random if it is too large to check. fast-check chooses every step, and all properties are checked
- * along the way. If these runs pass, up to as much work again goes into short runs from rare combinations of local states. A run
- * that violates a property is shrunk, and fails the test.
+ * Runs a protocol at random if it is too large to check. fast-check chooses every step, and all
+ * properties are checked along the way. If these runs pass, up to as much work again goes into
+ * short runs from rare combinations of local states. A run that violates a property is shrunk, and
+ * fails the test.
  *
- * Runs without a violation prove nothing. The test also fails if fast-check takes fewer runs than asked for, or if the runs
- * check nothing. It warns on the console about properties that no run could judge. fast-check must be installed.
+ * Runs without a violation prove nothing. The test also fails if fast-check takes fewer runs than
+ * asked for, or if the runs check nothing. It warns on the console about properties that no run
+ * could judge. fast-check must be installed.
  *
- * It also runs protocols whose roles are made by `program`. A pass then prints what the runs have covered.
+ * It also runs protocols whose roles are made by `program`. A pass then prints what the runs have
+ * covered.
  *
  * @param protocol - Made by `defineProtocol`.
  * @param options - Size, parameters, mutation, faults; the number and length of the runs.
- * @throws ViolationError with the shortened trace, the command that replays it, and the seed of fast-check;
- * Error if too little was checked, or shortly before the test's timeout; FaultlineError and SpecError like `checkSync`.
+ * @throws ViolationError with the shortened trace, the command that replays it, and the seed of
+ *   fast-check; Error if too little was checked, or shortly before the test's timeout;
+ *   FaultlineError and SpecError like `checkSync`.
  *
  * @example
  * it('holds for nine participants as far as runs can tell', async () => {
@@ -115,8 +125,9 @@ export async function expectNoViolation(
 }
 
 /**
- * Takes the random runs. If a `linearizable` monitor exceeds its limit, the runs are repeated without the histories
- * that are too hard. The test then fails with a violation if there is one, and otherwise with the monitor's error.
+ * Takes the random runs. If a `linearizable` monitor exceeds its limit, the runs are repeated
+ * without the histories that are too hard. The test then fails with a violation if there is one,
+ * and otherwise with the monitor's error.
  */
 async function runToLimit(...[model, ...rest]: Parameters<typeof runCharts>): Promise<void> {
   try {
@@ -168,7 +179,8 @@ async function runCharts(model: Model, limits: RunLimits, options: RunsOptions):
 }
 
 /**
- * Takes the runs that fast-check chooses. If they all pass, takes further runs that start from rarely visited states.
+ * Takes the runs that fast-check chooses. If they all pass, takes further runs that start from
+ * rarely visited states.
  */
 async function takeRuns(
   chosen: ChosenRuns,
@@ -196,7 +208,8 @@ async function takeRuns(
   );
   const { seed: usedSeed, counterexample, counterexamplePath, numRuns } = details;
   if (counterexample !== null) {
-    // If a chart or a property threw, repeating the run throws the error again, with the trace that leads to it.
+    // If a chart or a property threw, repeating the run throws the error again, with the trace that
+    // leads to it.
     const found = chosen.follow(counterexample[0]);
     if (found === undefined)
       throw new Error(`fast-check found a failing run, but could not repeat it.`);
@@ -210,8 +223,8 @@ async function takeRuns(
 }
 
 /**
- * Reports the result of runs with programs: throws if they found a violation or checked nothing, and otherwise prints
- * their coverage.
+ * Reports the result of runs with programs: throws if they found a violation or checked nothing,
+ * and otherwise prints their coverage.
  */
 function reportLiveRuns(result: WalkResult, save: string | undefined): void {
   const { verdict, properties, steps, walks } = result;
@@ -249,7 +262,10 @@ export const runsOptionKeys: Keys<RunsOptions> = {
   spec: true,
 };
 
-/** Fails if runs without a violation have checked too little, and warns about what they have left out. */
+/**
+ * Fails if runs without a violation have checked too little, and warns about what they have left
+ * out.
+ */
 function requireChecked(
   chosen: ChosenRuns,
   runs: { readonly taken: number; readonly asked: number },

@@ -8,13 +8,22 @@ import { checkProperty, endlessStream, needed } from './check-property.ts';
 import type { RunsOptions } from './expect-no-violation.ts';
 import { currentTimeout } from './test-timeout.ts';
 
-/** Without `runs`, the runs take this share of the test's time. The rest is for explaining a failure. */
+/**
+ * Without `runs`, the runs take this share of the test's time. The rest is for explaining a
+ * failure.
+ */
 const searchShare = 0.5;
 /** Shrinking a failure takes at most this fraction of the test's time. */
 const shrinkingShare = 0.2;
-/** Runs and shrinking must end after this fraction of the test's time, which leaves time to draw the diagram. */
+/**
+ * Runs and shrinking must end after this fraction of the test's time, which leaves time to draw the
+ * diagram.
+ */
 const workShare = 0.85;
-/** The default duration of the runs in a test without a timeout. `searchMaxMs` caps it in a test with a timeout. */
+/**
+ * The default duration of the runs in a test without a timeout. `searchMaxMs` caps it in a test
+ * with a timeout.
+ */
 const searchDefaultMs = 5000;
 const searchMaxMs = 60_000;
 
@@ -43,7 +52,8 @@ export async function runLive(model: Model, options: RunsOptions): Promise<WalkR
     }
     let lastRun = Promise.resolve();
     const number = fc.noBias(fc.integer({ min: 0, max: 2 ** 30 - 1 }));
-    // Shrinking is off: fast-check could only remove choices, which would change the meaning of all later choices.
+    // Shrinking is off: fast-check could only remove choices, which would change the meaning of all
+    // later choices.
     const details = await checkProperty(
       fc,
       fc.asyncProperty(number, endlessStream(fc, number), async (runSeed, choices) => {

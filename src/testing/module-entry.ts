@@ -9,7 +9,8 @@ wrapBeforeLibraries();
 
 const testing = await import('./index.ts').catch((error: Error) => {
   if (!/Cannot find (?:package|module) 'xstate'/.test(error.message)) throw error;
-  // Use the CommonJS build: in the ES build, the race tests share a chunk with modules that import XState.
+  // Use the CommonJS build: in the ES build, the race tests share a chunk with modules that import
+  // XState.
   return createRequire(import.meta.url)('./testing.cjs') as typeof Testing;
 });
 

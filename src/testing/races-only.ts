@@ -5,8 +5,8 @@ import { wrapBeforeLibraries } from './programs/globals.ts';
 wrapBeforeLibraries();
 
 /**
- * `faultline/testing` in a project without XState. `expectEveryInterleaving` works, and the other functions throw an
- * error that says what to install.
+ * `faultline/testing` in a project without XState. `expectEveryInterleaving` works, and the other
+ * functions throw an error that says what to install.
  */
 export const racesOnly = {
   expectEveryInterleaving,

@@ -9,10 +9,12 @@ import { makeFolders } from '../report/write-files.ts';
 export const testFolder = join(tmpdir(), 'faultline-traces');
 
 /**
- * Saves a page that plays a failure, and tells where it is. The same failure always gets the same file.
+ * Saves a page that plays a failure, and tells where it is. The same failure always gets the same
+ * file.
  *
  * @param name - The start of the file name.
- * @returns A line for the message of the test. Empty if the page can't be saved, which must not hide the failure.
+ * @returns A line for the message of the test. Empty if the page can't be saved, which must not
+ *   hide the failure.
  */
 export function shareText(name: string, page: () => string): string {
   try {

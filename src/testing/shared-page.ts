@@ -20,7 +20,8 @@ export function shareTraceText(protocol: Protocol, property: PropertyResult): st
 /**
  * Saves the page of a counterexample with live processes, which no command can replay.
  *
- * @returns Its path, and a line that tells where it is. Without a page, the path is empty and the line says why.
+ * @returns Its path, and a line that tells where it is. Without a page, the path is empty and the
+ *   line says why.
  */
 export function saveRecordedPage(property: PropertyResult, folder: string | undefined) {
   const trace = property.trace!;
@@ -38,7 +39,10 @@ export function saveRecordedPage(property: PropertyResult, folder: string | unde
   }
 }
 
-/** The file that declares a protocol, as a path from the current folder. Undefined if it isn't known. */
+/**
+ * The file that declares a protocol, as a path from the current folder. Undefined if it isn't
+ * known.
+ */
 export function fileOf(protocol: Protocol): string | undefined {
   // The first frame is `defineProtocol` itself. A test runner may add a query to a path.
   const places = stackFrames(declarationStack(protocol))

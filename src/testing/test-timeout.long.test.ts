@@ -13,7 +13,8 @@ import {
 } from 'vitest';
 import { currentTimeout } from './test-timeout.ts';
 
-// The module follows the tests of a file from its import on, or else from its first call. An earlier file may have imported it.
+// The module follows the tests of a file from its import on, or else from its first call. An
+// earlier file may have imported it.
 currentTimeout();
 
 /** Reads the timeout at the start, in a callback, and after other tests have started or ended. */

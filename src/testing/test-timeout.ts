@@ -1,5 +1,5 @@
-// Test runners don't tell libraries the timeout of a test, so this file reads the runners' internals. If those
-// internals are missing, the test counts as having no timeout.
+// Test runners don't tell libraries the timeout of a test, so this file reads the runners'
+// internals. If those internals are missing, the test counts as having no timeout.
 import { AsyncLocalStorage, createHook, executionAsyncResource } from 'node:async_hooks';
 import { clearTimeout, setTimeout } from 'node:timers';
 
@@ -13,7 +13,10 @@ export interface TestTimeout {
   readonly leftMs: number;
   /** False if this timeout may belong to another test that runs concurrently. */
   readonly isCertain: boolean;
-  /** Whether the runner also fails a test that has blocked the thread for too long. Otherwise such a test passes. */
+  /**
+   * Whether the runner also fails a test that has blocked the thread for too long. Otherwise such a
+   * test passes.
+   */
   readonly isStrict?: boolean;
   /** Tells the user how to raise the timeout: "give the test more time, as …". */
   readonly fix: string;
@@ -53,12 +56,15 @@ function timeoutError(reached: string, { ms, fix }: TestTimeout): Error {
 }
 
 /**
- * How long before the test's timeout blocking work ends: a fraction of the remaining time, clamped to a range of
- * milliseconds.
+ * How long before the test's timeout blocking work ends: a fraction of the remaining time, clamped
+ * to a range of milliseconds.
  */
 const blockingMargin = { share: 0.1, minMs: 2 * marginMs, maxMs: 1000 };
 
-/** A deadline shortly before the running test's timeout, for synchronous work that no timer can interrupt. */
+/**
+ * A deadline shortly before the running test's timeout, for synchronous work that no timer can
+ * interrupt.
+ */
 export class TestDeadline {
   /** Whether {@link isOver} has returned true, so that some work is missing. */
   hasCut = false;
@@ -93,7 +99,10 @@ export function currentTimeout(): TestTimeout | undefined {
     .sort((first, second) => first.leftMs - second.leftMs)[0];
 }
 
-/** A timeout to suggest instead of `ms`: at least four times as long, written as source code, such as `60_000`. */
+/**
+ * A timeout to suggest instead of `ms`: at least four times as long, written as source code, such
+ * as `60_000`.
+ */
 export function longerTime(ms: number): string {
   return `${60 * Math.ceil((4 * ms) / 60_000)}_000`;
 }
@@ -107,8 +116,8 @@ export const realNow = (): number => 1000 * process.uptime();
 /** The global key under which all copies of this module share the start times of tests. */
 const startsKey = Symbol.for('faultline.testStarts');
 /**
- * When the current attempt of each test started. If the runner doesn't reveal that, when the test first asked for its
- * timeout.
+ * When the current attempt of each test started. If the runner doesn't reveal that, when the test
+ * first asked for its timeout.
  */
 const starts = ((globalThis as { [startsKey]?: WeakMap<object, Start> })[startsKey] ??= new WeakMap<
   object,
@@ -121,7 +130,8 @@ interface Start {
 }
 
 /**
- * The time left in an attempt of a test. It counts from the attempt's start, because a test may run several searches.
+ * The time left in an attempt of a test. It counts from the attempt's start, because a test may run
+ * several searches.
  */
 function timeLeft(test: object, attempt: unknown, ms: number): number {
   const known = starts.get(test);
@@ -131,8 +141,8 @@ function timeLeft(test: object, attempt: unknown, ms: number): number {
 }
 
 /**
- * The test with the longest timeout. Used if the caller could be any of several tests, where a shorter timeout could
- * end a search too early.
+ * The test with the longest timeout. Used if the caller could be any of several tests, where a
+ * shorter timeout could end a search too early.
  */
 function findLongest<Test>(
   tests: readonly Test[],
@@ -173,8 +183,8 @@ interface VitestWorker {
 const concurrentTask = new AsyncLocalStorage<VitestTask | undefined>();
 
 /**
- * Tracks which Vitest test the running code belongs to. Vitest assigns `current` in the asynchronous context in which
- * it then runs the test, so a setter can label that context.
+ * Tracks which Vitest test the running code belongs to. Vitest assigns `current` in the
+ * asynchronous context in which it then runs the test, so a setter can label that context.
  */
 function followVitest(): VitestWorker | undefined {
   // Importing Vitest would fail in the CommonJS module, which a project without XState gets.
@@ -191,7 +201,8 @@ function followVitest(): VitestWorker | undefined {
 }
 
 /**
- * Notes when Vitest starts the timer of a test: in each attempt, after the `beforeEach` hooks. Hooks have their own timers.
+ * Notes when Vitest starts the timer of a test: in each attempt, after the `beforeEach` hooks.
+ * Hooks have their own timers.
  *
  * Source: `runTest`, `withTimeout` and `withCancel` in @vitest/runner 4.1.
  */
@@ -208,8 +219,8 @@ function followTimer(test: VitestTask): void {
       onAssignment(hooks, 'afterEach', restart);
     });
   });
-  // A concurrent test may still wait for other tests after its hooks. Vitest adds a listener to the test's signal when
-  // it starts the timer.
+  // A concurrent test may still wait for other tests after its hooks. Vitest adds a listener to the
+  // test's signal when it starts the timer.
   const signal = test.context?.signal;
   if (signal === undefined || !isConcurrent(test)) return;
   const listen = signal.addEventListener.bind(signal);
@@ -223,7 +234,10 @@ function attemptOf({ result }: VitestTask): string {
   return `${result?.retryCount} ${result?.repeatCount}`;
 }
 
-/** Calls a function after each assignment to a property. A missing property stays hidden until it is first assigned. */
+/**
+ * Calls a function after each assignment to a property. A missing property stays hidden until it is
+ * first assigned.
+ */
 function onAssignment<Owner extends object, Key extends keyof Owner>(
   owner: Owner | undefined,
   key: Key,
@@ -254,7 +268,10 @@ function listRunningTests(task: VitestTask): readonly VitestTask[] {
   return result !== undefined && result.duration === undefined ? [task] : [];
 }
 
-/** The tests that the running code may belong to. There are several only if they started before this module was loaded. */
+/**
+ * The tests that the running code may belong to. There are several only if they started before this
+ * module was loaded.
+ */
 function listVitestCallers({
   current,
   [storageKey]: storage,
@@ -301,8 +318,8 @@ interface JestState {
 }
 
 /**
- * Jest's functions that identify the running test by its asynchronous context. Older versions give only the test's
- * name.
+ * Jest's functions that identify the running test by its asynchronous context. Older versions give
+ * only the test's name.
  */
 interface JestMatchers {
   readonly state?: {

@@ -1,5 +1,6 @@
-// Fischer's mutual exclusion (Lamport 1987, "A Fast Mutual Exclusion Algorithm"), with the register as a process.
-// A message takes up to 10 ms, so the wait must exceed 20 ms. `tchecker.ts` has the same model.
+// Fischer's mutual exclusion (Lamport 1987, "A Fast Mutual Exclusion Algorithm"), with the register
+// as a process. A message takes up to 10 ms, so the wait must exceed 20 ms. `tchecker.ts` has the
+// same model.
 import { defineProtocol, integer, reply, role, send } from '#faultline';
 import { assign, createMachine } from 'xstate';
 

@@ -4,7 +4,10 @@ import { defineComponent, h, onMounted, ref, type VNode } from 'vue';
 import { searchQuery, siteSections } from '../../../src/report/pictures/header.ts';
 import { iconHtml, logoHtml, type IconName } from '../../../src/report/pictures/theme.ts';
 
-/** The header that the lab and the stories have too, with the search itself. It replaces that of VitePress. */
+/**
+ * The header that the lab and the stories have too, with the search itself. It replaces that of
+ * VitePress.
+ */
 export default defineComponent(() => {
   const { isDark, page } = useData();
   const sections = ref<HTMLElement>();

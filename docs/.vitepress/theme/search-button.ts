@@ -1,7 +1,9 @@
 import { defineComponent, h } from 'vue';
 import { iconHtml } from '../../../src/report/pictures/theme.ts';
 
-/** Opens the search. The stylesheet adds the shortcut, so that it isn't part of the button's name. */
+/**
+ * Opens the search. The stylesheet adds the shortcut, so that it isn't part of the button's name.
+ */
 export default defineComponent(
   () => () =>
     h('button', {

@@ -1,12 +1,15 @@
-/** One session service in two forms: with Faultline's implicit heartbeats, and with heartbeats as messages and timers. */
+/**
+ * One session service in two forms: with Faultline's implicit heartbeats, and with heartbeats as
+ * messages and timers.
+ */
 import { defineProtocol, role, send, type Faults, type Protocol } from 'faultline';
 import { etcd, unguarded } from 'faultline/specs/etcd';
 import { assign, createMachine, enqueueActions } from 'xstate';
 import type { EventData, Role } from '#faultline/internal';
 
 /**
- * What a client does next. Each life can `open` a session of its own. `touch` is a single keep-alive for the session of a
- * life, and `probe` only asks whether that session exists.
+ * What a client does next. Each life can `open` a session of its own. `touch` is a single
+ * keep-alive for the session of a life, and `probe` only asks whether that session exists.
  */
 export type Operation =
   | { readonly kind: 'open' }

@@ -1,6 +1,6 @@
 /**
- * The engine and the reference interpreter share their rules for sessions. This judge doesn't: its client sends heartbeats
- * as ordinary messages, and its server has ordinary timers.
+ * The engine and the reference interpreter share their rules for sessions. This judge doesn't: its
+ * client sends heartbeats as ordinary messages, and its server has ordinary timers.
  */
 import { checkSync, modelOf, type Protocol } from 'faultline';
 import * as fc from 'fast-check';

@@ -1,4 +1,7 @@
-/** When a session can expire. The judge is a client whose chart sends heartbeats at a real interval, with real delays. */
+/**
+ * When a session can expire. The judge is a client whose chart sends heartbeats at a real interval,
+ * with real delays.
+ */
 import { checkSync, type Protocol } from 'faultline';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

@@ -1,4 +1,7 @@
-/** Follows one session through a given sequence of ticks and faults, and tells whether it can have expired. */
+/**
+ * Follows one session through a given sequence of ticks and faults, and tells whether it can have
+ * expired.
+ */
 import { defineProtocol, modelOf, role, send, type Protocol } from 'faultline';
 import { etcd } from 'faultline/specs/etcd';
 import { Reference, type Action, type ReferenceState } from '#faultline/internal';
@@ -77,7 +80,10 @@ export function holdingProtocol(terms: SessionTerms, heartbeats: Heartbeats): Pr
   });
 }
 
-/** For each moment of a timeline, what the session can be just after it: `open`, `gone`, or `gone open`. */
+/**
+ * For each moment of a timeline, what the session can be just after it: `open`, `gone`, or
+ * `gone open`.
+ */
 export function fatesOf(protocol: Protocol, timeline: readonly Moment[]): readonly string[] {
   const reference = new Reference(modelOf(protocol));
   const after = (states: Iterable<ReferenceState>, isWanted: (action: Action) => boolean) =>

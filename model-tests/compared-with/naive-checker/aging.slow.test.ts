@@ -209,7 +209,10 @@ function protocolOf(sketch: Sketch, times: Times = 'read', resends = false): Pro
 
 const options = { keepGoing: true, statesMax };
 
-/** Checks with aging. Only zones could confirm a deadlock or a cycle that rests on samples, so here it counts as found. */
+/**
+ * Checks with aging. Only zones could confirm a deadlock or a cycle that rests on samples, so here
+ * it counts as found.
+ */
 function withAges(protocol: Protocol): CheckResult {
   const result = checkWithoutZones(protocol, { ...options, agesFirst: true });
   const properties = result.properties.map((one) =>
@@ -372,7 +375,10 @@ function isTrue(one: Operand, view: View): boolean {
   }
 }
 
-/** Three processes store a time each. No step reads a time, so only the property can ask for exact ages. */
+/**
+ * Three processes store a time each. No step reads a time, so only the property can ask for exact
+ * ages.
+ */
 function stampsWith({ order, forgetful }: ConditionSketch, fields: Fields): Protocol {
   const roleOf = (own: string) => {
     const entry = own === 'q' ? send('p', { type: 'news' } as never) : [];
@@ -396,7 +402,10 @@ function stampsWith({ order, forgetful }: ConditionSketch, fields: Fields): Prot
   } as never);
 }
 
-/** The places where a spec can test a condition. Each has a trace if, and only if, the condition can become true. */
+/**
+ * The places where a spec can test a condition. Each has a trace if, and only if, the condition can
+ * become true.
+ */
 const uses: Record<string, (isMet: (view: View) => boolean) => Fields> = {
   'an invariant': (isMet) => ({
     properties: ({ invariant }) => ({ tested: invariant('never', (view) => !isMet(view)) }),

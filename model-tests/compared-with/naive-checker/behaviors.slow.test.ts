@@ -64,8 +64,8 @@ describe('The search for fair behaviors', () => {
           const verdict = verdictInTicks(one);
           const holds = constrainedStates > 0 ? 'holds in bounds' : 'holds';
           const isViolated = violated[name as (typeof kinds)[number]];
-          // If every behavior leaves the constraint, some may be known to satisfy the property before that.
-          // Nor is anything known behind a tick that can never pass.
+          // If every behavior leaves the constraint, some may be known to satisfy the property
+          // before that. Nor is anything known behind a tick that can never pass.
           const mayStop = model.time.timeouts === 'timed';
           const isOpen = (!violated.hasBehavior || mayStop) && verdict === 'unknown';
           expect([name, verdict]).toEqual([

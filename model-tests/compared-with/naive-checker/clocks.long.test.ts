@@ -13,7 +13,8 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { assign, createMachine, type AnyEventObject, type MachineContext } from 'xstate';
 import { contradictions, modes, plainCheck } from './modes.ts';
 
-// For a longer run: `CLOCKS_SEED=$RANDOM CLOCKS_RUNS=500 npm run test:long -- naive-checker/clocks`.
+// For a longer run: `CLOCKS_SEED=$RANDOM CLOCKS_RUNS=500 npm run test:long --
+// naive-checker/clocks`.
 const seed = Number(process.env.CLOCKS_SEED ?? 1);
 const numRuns = Number(process.env.CLOCKS_RUNS ?? 24);
 const statesMax = 600;

@@ -32,7 +32,8 @@ export function findingsOf(result: CheckResult): Findings {
 /**
  * The greatest depth to which a protocol has at most `statesMax` states.
  *
- * @returns The number of states on a path, or Infinity if the whole protocol has at most `statesMax` states.
+ * @returns The number of states on a path, or Infinity if the whole protocol has at most
+ *   `statesMax` states.
  */
 export function depthWithin(protocol: Protocol, statesMax: number): number {
   const { ending, depth } = checkSync(protocol, {

@@ -29,7 +29,10 @@ export const droppableProtocols = fc.tuple(protocolSketch, fairness).map(([sketc
   return { ...protocol, properties: { ...protocol.properties, ...liveness } };
 });
 
-/** Lets most messages become obsolete: charts move on, they send from the start, and few properties read messages. */
+/**
+ * Lets most messages become obsolete: charts move on, they send from the start, and few properties
+ * read messages.
+ */
 function droppable({ failures, roles, ...sketch }: ProtocolSketch): ProtocolSketch {
   const { reordering: _reordering, order, ...network } = failures.network;
   const { delayMax: _delayMax, ...time } = failures.time;

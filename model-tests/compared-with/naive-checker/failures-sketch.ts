@@ -144,7 +144,9 @@ const time = fc.oneof(
   },
 );
 
-/** Random failures. The total is small, because a protocol in which everything fails tests little. */
+/**
+ * Random failures. The total is small, because a protocol in which everything fails tests little.
+ */
 export const failuresSketch: fc.Arbitrary<FailuresSketch> = fc
   .record(
     { network, crash, pause: budget, partition, drift, total: fc.constantFrom(1, 2, 3), time },

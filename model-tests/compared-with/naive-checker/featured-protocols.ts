@@ -26,8 +26,8 @@ import {
 import type { View } from '../../../src/protocol/view.ts';
 import { failuresSketch, type FailuresSketch } from './failures-sketch.ts';
 
-// Two symmetric clients use a register at a server. Their charts and the properties are drawn from the tables below, so a
-// feature of roles or of the view is one row.
+// Two symmetric clients use a register at a server. Their charts and the properties are drawn from
+// the tables below, so a feature of roles or of the view is one row.
 
 interface Context {
   readonly value: number;
@@ -148,7 +148,10 @@ export interface FeaturedSketch {
 const keyOf = <Table extends object>(table: Table) =>
   fc.constantFrom(...(Object.keys(table) as (keyof Table)[]));
 
-/** One kind of fault at most, and once: with more, few protocols are small enough to search them in every way. */
+/**
+ * One kind of fault at most, and once: with more, few protocols are small enough to search them in
+ * every way.
+ */
 const fewFailures = fc
   .tuple(failuresSketch, fc.constantFrom('crash', 'pause', 'partition', 'drift', 'total'))
   .map(([{ network, time, ...faults }, kind]): FailuresSketch => {

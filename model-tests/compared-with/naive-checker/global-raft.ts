@@ -84,7 +84,10 @@ const world = setup({
   on: { '*': { actions: assign(({ context, event }) => after(context, event)) } },
 });
 
-/** Raft with one global state. Unless `fixed`, a leader may remove a server before it has committed in its term. */
+/**
+ * Raft with one global state. Unless `fixed`, a leader may remove a server before it has committed
+ * in its term.
+ */
 export const globalRaft = defineProtocol({
   id: 'raft',
   parameters: { fixed: boolean({ default: false }) },

@@ -1,5 +1,5 @@
-// Compares checks of charts that compare objects by identity with a loop over XState's `transition`. That loop keeps live
-// objects, and uses nothing of Faultline.
+// Compares checks of charts that compare objects by identity with a loop over XState's
+// `transition`. That loop keeps live objects, and uses nothing of Faultline.
 import { check, defineProtocol, role } from '#faultline';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

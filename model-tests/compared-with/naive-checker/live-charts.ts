@@ -14,7 +14,10 @@ import {
 /** An object that charts share with their module and recognize by identity. */
 const home = { n: 7 };
 
-/** The effects of transitions on the context, as an author might write them. Some can distinguish equal data. */
+/**
+ * The effects of transitions on the context, as an author might write them. Some can distinguish
+ * equal data.
+ */
 const effects = {
   fillAB: () => ({ record: { a: 1, b: 1 } }),
   fillBA: () => ({ record: { b: 1, a: 1 } }),
@@ -84,7 +87,10 @@ const regionWith = (effect: fc.Arbitrary<Effect>) =>
       }),
       { minLength: 4, maxLength: 8 },
     ),
-    /** The effect of an eventless transition in the second state, taken once the other region is there too. */
+    /**
+     * The effect of an eventless transition in the second state, taken once the other region is
+     * there too.
+     */
     eventless: fc.option(effect, { nil: undefined }),
   });
 
@@ -193,7 +199,10 @@ export function seenByChecker(chart: AnyStateMachine, stepsMax: number): Readonl
   return seen;
 }
 
-/** The same for running actors: every sequence of at most `stepsMax` steps is executed from the start. */
+/**
+ * The same for running actors: every sequence of at most `stepsMax` steps is executed from the
+ * start.
+ */
 export function seenLive(chart: AnyStateMachine, stepsMax: number): ReadonlySet<string> {
   const seen = new Set<string>();
   const go = (way: readonly string[]): void => {

@@ -36,7 +36,10 @@ const mailOf = (payload: (memory: Memory) => object) => (given: { readonly conte
 });
 const send = (payload: (memory: Memory) => object) => ({ actions: emit(mailOf(payload)) });
 
-/** A protocol with one process, which anybody can send the events that its chart knows, except `mail`. */
+/**
+ * A protocol with one process, which anybody can send the events that its chart knows, except
+ * `mail`.
+ */
 function protocolWith(
   chart: object,
   start: Partial<Memory> = {},

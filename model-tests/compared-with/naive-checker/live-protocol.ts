@@ -13,8 +13,8 @@ type Step =
 /**
  * The number of steps to the first violation of each invariant, found by running actors.
  *
- * Every sequence of at most `stepsMax` steps is executed from the start, with new actors. Nothing is stored, merged or
- * remembered, so no such mistake can hide a violation. Faults are ignored.
+ * Every sequence of at most `stepsMax` steps is executed from the start, with new actors. Nothing
+ * is stored, merged or remembered, so no such mistake can hide a violation. Faults are ignored.
  */
 export function liveViolations(
   protocol: Protocol,
@@ -33,7 +33,10 @@ export function liveViolations(
   return found;
 }
 
-/** Runs new actors along a sequence of steps. Returns what a property sees at the end, and the possible next steps. */
+/**
+ * Runs new actors along a sequence of steps. Returns what a property sees at the end, and the
+ * possible next steps.
+ */
 function runAlong(protocol: Protocol, way: readonly Step[]) {
   const { processes } = modelOf(protocol);
   const letters: Letter[] = [];

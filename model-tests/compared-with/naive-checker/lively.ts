@@ -11,7 +11,10 @@ const turn = fc.record({
   effects: fc.constant([]),
 });
 
-/** Protocols with at most one kind of fault and extra transitions between states: few states, but many cycles. */
+/**
+ * Protocols with at most one kind of fault and extra transitions between states: few states, but
+ * many cycles.
+ */
 export const lively: fc.Arbitrary<ProtocolSketch> = fc
   .record({
     sketch: protocolSketch,

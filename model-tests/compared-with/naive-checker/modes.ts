@@ -16,7 +16,10 @@ type Results = { readonly properties: readonly PropertyResult[] };
 /** A way of checking a protocol. */
 interface Mode {
   readonly check: (protocol: Protocol, plain: CheckResult) => Results | Promise<Results>;
-  /** Whether it looks at only a part of the behaviors. The others have to decide every safety property. */
+  /**
+   * Whether it looks at only a part of the behaviors. The others have to decide every safety
+   * property.
+   */
   readonly isPartial?: true;
   /** The code of the error with which it may refuse a protocol. */
   readonly refusal?: string;
@@ -63,7 +66,10 @@ export const modes: Readonly<Record<string, Mode>> = {
   },
 };
 
-/** The search without any reduction, which all modes are compared with. Undefined if the protocol has more states. */
+/**
+ * The search without any reduction, which all modes are compared with. Undefined if the protocol
+ * has more states.
+ */
 export function plainCheck(protocol: Protocol, statesMax: number): CheckResult | undefined {
   const result = checkSync(plainly(protocol), {
     keepGoing,
@@ -85,7 +91,10 @@ function plainly(protocol: Protocol): Protocol {
   return { ...protocol, rolesFor };
 }
 
-/** Checks in one mode. Returns the verdicts that contradict the plain search, or undefined if the mode refuses the protocol. */
+/**
+ * Checks in one mode. Returns the verdicts that contradict the plain search, or undefined if the
+ * mode refuses the protocol.
+ */
 export async function contradictions(
   { check, isPartial, refusal }: Mode,
   protocol: Protocol,

@@ -25,8 +25,9 @@ export interface Claim {
 }
 
 /**
- * The kinds of liveness property that some fair behavior of a protocol violates. They are decided by definition, in the
- * graph of a naive search: without automata, and with components found by forward and backward reachability.
+ * The kinds of liveness property that some fair behavior of a protocol violates. They are decided
+ * by definition, in the graph of a naive search: without automata, and with components found by
+ * forward and backward reachability.
  */
 export function naivelyViolatedKinds(protocol: Protocol, { p, q, fairness }: Claim) {
   const { starts, all } = placesOf(protocol);
@@ -55,12 +56,17 @@ export function naivelyViolatedKinds(protocol: Protocol, { p, q, fairness }: Cla
     ),
     alwaysEventually: lasts(new Set(all.filter(notP))),
     eventuallyAlways: lasts(new Set(all), notP),
-    /** Whether any fair behavior stays within the constraint. If none does, the verdicts say little. */
+    /**
+     * Whether any fair behavior stays within the constraint. If none does, the verdicts say little.
+     */
     hasBehavior: lasts(new Set(all)),
   };
 }
 
-/** The fewest steps to a state from which no path leads to the goal, by a search from each state. Undefined if there is none. */
+/**
+ * The fewest steps to a state from which no path leads to the goal, by a search from each state.
+ * Undefined if there is none.
+ */
 export function naiveStepsToTrap(protocol: Protocol, isGoal: Claim['p']): number | undefined {
   const { starts } = placesOf(protocol);
   const depths = new Map(starts.map((place) => [place, 0]));
@@ -92,7 +98,8 @@ function placesOf(protocol: Protocol) {
   }
   const all = [...known.values()];
   const isTimed = modelOf(protocol).time.timeouts === 'timed';
-  // Time also passes where a tick changes nothing. These properties can't tell a repeated state from a single one.
+  // Time also passes where a tick changes nothing. These properties can't tell a repeated state
+  // from a single one.
   for (const place of all) {
     const hasTick = place.steps.some(({ action }) => action.kind === 'tick' && !action.drift);
     if (isTimed && !place.isDue && !hasTick)
@@ -110,7 +117,9 @@ function isDue({ processes, inFlight }: ReferenceState, view: SketchView): boole
   );
 }
 
-/** A set of actions. One of them must be taken infinitely often if the set is enabled often enough. */
+/**
+ * A set of actions. One of them must be taken infinitely often if the set is enabled often enough.
+ */
 interface FairClass {
   readonly isStrong: boolean;
   readonly has: (action: Action) => boolean;
@@ -122,7 +131,9 @@ function messageOf(action: Action): string | undefined {
   return JSON.stringify([action.from, action.process, action.message]);
 }
 
-/** A fairness assumption applies to each process separately and, for deliveries, to each message. */
+/**
+ * A fairness assumption applies to each process separately and, for deliveries, to each message.
+ */
 function classesOf(
   { kind, of }: Fairness,
   { ids, messages }: { readonly ids: readonly string[]; readonly messages: readonly string[] },

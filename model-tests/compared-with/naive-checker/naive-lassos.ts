@@ -1,7 +1,10 @@
 import type { Trace } from '#faultline';
 import type { Walker } from './walker.ts';
 
-/** The infinite part of a behavior: the states that it visits and the events that it takes infinitely often. */
+/**
+ * The infinite part of a behavior: the states that it visits and the events that it takes
+ * infinitely often.
+ */
 interface Loop {
   readonly states: readonly number[];
   readonly events: readonly number[];
@@ -17,8 +20,8 @@ interface Step {
 export const kinds = ['eventually', 'leadsTo', 'alwaysEventually', 'eventuallyAlways'] as const;
 
 /**
- * Whether some fair behavior violates a property. Every set of steps is tried as the infinite part of a behavior,
- * without automata or strongly connected components.
+ * Whether some fair behavior violates a property. Every set of steps is tried as the infinite part
+ * of a behavior, without automata or strongly connected components.
  */
 export function naivelyViolated(walker: Walker, kind: (typeof kinds)[number]): boolean {
   const { p, q } = walker;
@@ -74,7 +77,10 @@ export interface WalkerLasso {
   readonly cycleStart: number;
 }
 
-/** Whether a lasso starts in the initial state, takes only existing steps, closes its cycle, and is fair. */
+/**
+ * Whether a lasso starts in the initial state, takes only existing steps, closes its cycle, and is
+ * fair.
+ */
 export function isFairLasso(walker: Walker, { states, events, cycleStart }: WalkerLasso): boolean {
   const isReal = events.every(
     (event, at) => walker.targets[states[at] as number]?.[event] === states[at + 1],

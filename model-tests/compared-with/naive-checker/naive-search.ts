@@ -17,8 +17,8 @@ export interface Findings {
 }
 
 /**
- * Textbook breadth-first search over XState's public `transition`. It compares states as strings, builds
- * the views for properties anew each time, and stores only the visited states.
+ * Textbook breadth-first search over XState's public `transition`. It compares states as strings,
+ * builds the views for properties anew each time, and stores only the visited states.
  *
  * @param depthMax - The maximum number of states on a path, including the initial one.
  * @param reference - A different semantics, to test that the comparison detects it.
@@ -110,7 +110,10 @@ class NaiveSearch {
     return true;
   }
 
-  /** Whether no delivery, timeout, stimulus or tick is enabled in the state, or after any sequence of repairs. Failures don't count. */
+  /**
+   * Whether no delivery, timeout, stimulus or tick is enabled in the state, or after any sequence
+   * of repairs. Failures don't count.
+   */
   #isDeadlocked(start: ReferenceState, steps: ReturnType<Reference['successors']>): boolean {
     const seen = new Set<string>();
     // The list grows during the iteration.

@@ -1,7 +1,9 @@
 import type { ReferenceState } from '#faultline/internal';
 import type { SketchView } from './protocol-from-sketch.ts';
 
-/** The view that properties get of a state of the naive interpreter, built from XState's snapshots. */
+/**
+ * The view that properties get of a state of the naive interpreter, built from XState's snapshots.
+ */
 export function naiveView(state: ReferenceState): SketchView {
   const { inFlight, used } = state;
   const views = state.processes.map(({ declaration, state: { snapshot, timers }, ...process }) => {
@@ -48,7 +50,10 @@ export function naiveView(state: ReferenceState): SketchView {
   return view as unknown as SketchView;
 }
 
-/** By definition: processes reach each other if they share a group, or if their direction is not cut. */
+/**
+ * By definition: processes reach each other if they share a group, or if their direction is not
+ * cut.
+ */
 function reaches({ partition }: ReferenceState, from: string, to: string): boolean {
   if (partition === undefined || from === to) return true;
   const [first = [], second = []] = partition.groups;

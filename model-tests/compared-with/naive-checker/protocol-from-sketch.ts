@@ -155,7 +155,10 @@ function monitorChart(heardMax: number | undefined): AnyStateMachine {
   return createMachine({ id: 'watch', context: { odd: false }, initial: 'h0', states } as never);
 }
 
-/** XState's public `transition` always starts an actor without input first. Throwing an error there would be slow. */
+/**
+ * XState's public `transition` always starts an actor without input first. Throwing an error there
+ * would be slow.
+ */
 const noInput: Input = { ids: [], count: 0 };
 
 const lamp = {
@@ -285,7 +288,10 @@ function isTrueOf(atom: ProcessAtomSketch, process: SketchProcess, hasLamp: bool
   }
 }
 
-/** A random protocol in which one role is a ready-made server that sends its messages `b` on a stream of their own. */
+/**
+ * A random protocol in which one role is a ready-made server that sends its messages `b` on a
+ * stream of their own.
+ */
 export function withServer(protocol: Protocol, roleIndex: number): Protocol {
   const traits = {
     isOrdered: true,
@@ -310,8 +316,8 @@ export function withServer(protocol: Protocol, roleIndex: number): Protocol {
 }
 
 /**
- * A random protocol in which two processes of the same role are declared symmetric. Most messages go to the third process,
- * because one that always goes to the same of the two is not symmetric.
+ * A random protocol in which two processes of the same role are declared symmetric. Most messages
+ * go to the third process, because one that always goes to the same of the two is not symmetric.
  */
 export function symmetricFromSketch(sketch: ProtocolSketch): Protocol {
   const roles = sketch.roles.slice(0, 2).map((each) => ({

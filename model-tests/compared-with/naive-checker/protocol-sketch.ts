@@ -38,7 +38,10 @@ export interface RuleSketch {
 
 /** One role of a random protocol. Its chart has the states `s0` to `s2`. */
 export interface RoleSketch {
-  /** The number of processes. It applies only to the last role but one; the others have a single process. */
+  /**
+   * The number of processes. It applies only to the last role but one; the others have a single
+   * process.
+   */
   readonly count: number;
   readonly rules: readonly RuleSketch[];
   /** The effects of its first step. */
@@ -89,7 +92,9 @@ export interface ProtocolSketch {
   readonly messagesMax: number | undefined;
   readonly invariant: FormulaSketch;
   readonly reachable: FormulaSketch;
-  /** A state in which the second formula holds never directly follows one in which the first does. */
+  /**
+   * A state in which the second formula holds never directly follows one in which the first does.
+   */
   readonly stepInvariant: readonly [FormulaSketch, FormulaSketch];
   readonly ends: FormulaSketch;
 }

@@ -3,13 +3,19 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createMachine } from 'xstate';
 
-/** A transition of a part: to another part, to itself, or to the whole state, which starts its long timer anew. */
+/**
+ * A transition of a part: to another part, to itself, or to the whole state, which starts its long
+ * timer anew.
+ */
 interface Move {
   readonly to: number | 'whole';
   readonly reenter: boolean;
 }
 
-/** A state with a long timer and three parts. Each part has a transition on an event, and perhaps a short timer. */
+/**
+ * A state with a long timer and three parts. Each part has a transition on an event, and perhaps a
+ * short timer.
+ */
 interface Clock {
   readonly parts: readonly { readonly onGo: Move | null; readonly onTimeout: Move | null }[];
   readonly kind: 'weak' | 'strong';
@@ -89,7 +95,10 @@ function reached(steps: readonly Step[], start: number): ReadonlySet<number> {
   return found;
 }
 
-/** Whether the clock can run forever without ringing. Every set of steps is tried as what it repeats. */
+/**
+ * Whether the clock can run forever without ringing. Every set of steps is tried as what it
+ * repeats.
+ */
 function mayNeverRing(sketch: Clock): boolean {
   const steps = stepsOf(sketch);
   // Under strong fairness, the long timer fires, as it is always running.

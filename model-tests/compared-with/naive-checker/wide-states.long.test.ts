@@ -5,14 +5,19 @@ import { assign, emit, enqueueActions, setup } from 'xstate';
 import { findingsOf } from './comparison.ts';
 import { naiveSearch } from './naive-search.ts';
 
-/** A ring in which a token counts its visits. Its states are too wide for one code of a `TestTable`. */
+/**
+ * A ring in which a token counts its visits. Its states are too wide for one code of a `TestTable`.
+ */
 interface Ring {
   readonly size: number;
   /** The process that may forget a visit, counted from the last one. */
   readonly forgetful: number;
   /** It does so only when it has the token for this time. */
   readonly at: number;
-  /** Properties read the second state, or the second half of the processes, only after this many visits. */
+  /**
+   * Properties read the second state, or the second half of the processes, only after this many
+   * visits.
+   */
   readonly late: number;
   /** The number of tests before results are stored. */
   readonly testsMin: number;

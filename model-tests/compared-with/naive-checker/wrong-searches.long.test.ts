@@ -57,8 +57,8 @@ describe('The naive search', async () => {
   }
 
   /**
-   * `concerns`: the sketches that can expose it. Default: all.
-   * `from`: the index of the one to try first, where the earlier ones take long and don't expose it.
+   * `concerns`: the sketches that can expose it. Default: all. `from`: the index of the one to try
+   * first, where the earlier ones take long and don't expose it.
    */
   const wrongs: readonly (Wrong & {
     readonly how: string;

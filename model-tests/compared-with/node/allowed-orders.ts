@@ -1,6 +1,10 @@
-// The orders of callbacks that Node allows, from "The Node.js Event Loop" on nodejs.org. It imports nothing of Faultline.
+// The orders of callbacks that Node allows, from "The Node.js Event Loop" on nodejs.org. It imports
+// nothing of Faultline.
 
-/** A callback that starts more tasks, or the clearing of a timer or an immediate. All timers have the delay 0. */
+/**
+ * A callback that starts more tasks, or the clearing of a timer or an immediate. All timers have
+ * the delay 0.
+ */
 export interface Task {
   readonly kind: (typeof taskKinds)[number];
   readonly name: string;

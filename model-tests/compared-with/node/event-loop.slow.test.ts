@@ -7,8 +7,8 @@ import { expect, it, vi } from 'vitest';
 import { listAllowedOrders, taskKinds, type Script, type Task } from './allowed-orders.ts';
 
 /*
- * Real Node shows only some of the orders that it allows, and which ones depends on the machine. So both Node and programs
- * are compared with a list of the allowed orders.
+ * Real Node shows only some of the orders that it allows, and which ones depends on the machine. So
+ * both Node and programs are compared with a list of the allowed orders.
  */
 const require = createRequire(import.meta.url);
 const performerPath = require.resolve('./perform-script.cjs');

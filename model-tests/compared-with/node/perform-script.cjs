@@ -3,7 +3,8 @@ const { AsyncLocalStorage } = require('node:async_hooks');
 const fs = require('node:fs');
 
 /**
- * Starts the tasks of a script. Each callback adds its name to `order`, and then starts its own tasks.
+ * Starts the tasks of a script. Each callback adds its name to `order`, and then starts its own
+ * tasks.
  *
  * @param onEnd - Called once no callback is left.
  * @param dawdle - Called wherever real time may pass.
@@ -44,7 +45,10 @@ function performScript(tasks, order, onEnd = () => {}, dawdle = () => {}) {
   startAll(tasks);
 }
 
-/** Reads scripts from the standard input, performs each several times at different speeds, and prints their orders. */
+/**
+ * Reads scripts from the standard input, performs each several times at different speeds, and
+ * prints their orders.
+ */
 async function printOrders() {
   const dawdle = () => {
     const endMs = performance.now() + (Math.random() < 0.1 ? 1.1 : 0);
@@ -57,7 +61,8 @@ async function printOrders() {
       const order = [];
       await new Promise((resolve) => {
         const begin = () => performScript(tasks, order, resolve, dawdle);
-        // As after a main module, timers come next after an immediate. A message arrives where a file's result does.
+        // As after a main module, timers come next after an immediate. A message arrives where a
+        // file's result does.
         if (origin === 'start') setImmediate(begin);
         else fs.stat(__filename, begin);
       });

@@ -15,7 +15,9 @@ import { indices, listsOf } from './lists.ts';
 
 /** Actions of the coordinator concerning participant `i`. */
 const coordinatorActions = ['request', 'getVote', 'detectFault', 'coordBroadcast'] as const;
-/** Actions of participant `i`. Those that ignore `j` are still enabled once for each `j`, as in TLC. */
+/**
+ * Actions of participant `i`. Those that ignore `j` are still enabled once for each `j`, as in TLC.
+ */
 const participantActions = [
   ...(['parDie', 'sendVote', 'abortOnVote', 'abortOnTimeoutRequest', 'forward'] as const),
   ...(['preDecideOnForward', 'abortOnTimeout', 'preDecide', 'decideNB'] as const),
@@ -39,7 +41,8 @@ type Action =
   | { readonly type: (typeof simpleActions)[number]; readonly i: number };
 
 /**
- * The coordinator and the participants in one chart, because failure detection reads the state of other processes.
+ * The coordinator and the participants in one chart, because failure detection reads the state of
+ * other processes.
  *
  * Source: ACP_SB.tla and ACP_NB.tla. Events are named after the actions there.
  */
@@ -201,8 +204,8 @@ const decidingAtOnce = system.provide({
 });
 
 /**
- * Atomic commitment. It is non-blocking if each participant forwards a decision to all others before it
- * adopts the decision, and blocking with the coordinator's simple broadcast.
+ * Atomic commitment. It is non-blocking if each participant forwards a decision to all others
+ * before it adopts the decision, and blocking with the coordinator's simple broadcast.
  *
  * Left out: TypeInvNB, which the compiler checks; AC3_2 and AC5, which are liveness properties.
  */
@@ -324,7 +327,10 @@ function withForwarded(state: State, i: number, j: number, decision: Sent): Stat
   return withParticipant(state, i, { forward: replaced(forward, j, decision) });
 }
 
-/** Whether the coordinator has crashed and no crashed process has sent a decision to a live participant. */
+/**
+ * Whether the coordinator has crashed and no crashed process has sent a decision to a live
+ * participant.
+ */
 function isDecisionLost({ participants, coordinator }: State): boolean {
   const isUp = (index: number) => participants[index]?.alive === true;
   const nothing = (sent: readonly Sent[]) =>

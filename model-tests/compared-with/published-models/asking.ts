@@ -9,7 +9,10 @@ import {
 
 type Tools = ReturnType<typeof propertiesFor<Record<string, never>>>;
 
-/** A predicate on states of any protocol. It assumes the states and contexts of the protocol's charts, unchecked. */
+/**
+ * A predicate on states of any protocol. It assumes the states and contexts of the protocol's
+ * charts, unchecked.
+ */
 export type AnyTest = Parameters<Tools['eventually']>[1];
 
 /** The property constructors, for any protocol. */

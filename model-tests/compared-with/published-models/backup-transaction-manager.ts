@@ -4,7 +4,9 @@ import { and, assign, setup, stateIn } from 'xstate';
 type ResourceManager = `rm${number}`;
 type RmState = 'working' | 'prepared' | 'committed' | 'aborted' | 'failed';
 
-/** The variables shared by all processes. The labels of the processes are the states of the chart. */
+/**
+ * The variables shared by all processes. The labels of the processes are the states of the chart.
+ */
 interface Memory {
   readonly rmState: Readonly<Record<ResourceManager, RmState>>;
   readonly tmState: 'init' | 'commit' | 'abort' | 'hidden';
@@ -36,7 +38,10 @@ const { createMachine, createStateConfig } = setup({
     events: {} as
       | { readonly type: RmStep; readonly rm: ResourceManager }
       | Decision
-      /** `tm` and `btm`: the only step from a manager's current label. `terminating`: all processes are done. */
+      /**
+       * `tm` and `btm`: the only step from a manager's current label. `terminating`: all processes
+       * are done.
+       */
       | { readonly type: 'tm' | 'btm' | 'terminating' },
   },
   guards: {
@@ -142,7 +147,8 @@ const managers = (rms: readonly ResourceManager[]) =>
   });
 
 /**
- * Two-phase commit with a backup transaction manager, which decides once the first manager is hidden.
+ * Two-phase commit with a backup transaction manager, which decides once the first manager is
+ * hidden.
  *
  * Left out: TypeOK, which the compiler checks; Termination, which is a liveness property.
  */
@@ -199,7 +205,10 @@ function decisions(what: 'commit' | 'abort', waysMax: number): readonly Decision
   ]);
 }
 
-/** canCommit: for each resource manager, either it is prepared or some resource manager is committed. */
+/**
+ * canCommit: for each resource manager, either it is prepared or some resource manager is
+ * committed.
+ */
 function waysToCommit(memory: Memory): number {
   const committed = count(memory, 'committed');
   return Object.values(memory.rmState).reduce(

@@ -88,11 +88,12 @@ const node = setup({
 /**
  * Leader election on a unidirectional ring: the initiator with the smallest identity wins.
  *
- * Differs: a node that has not started leaves its messages in the channel, but a chart cannot refuse a
- * message and receive it later. So the network keeps every message, and each node remembers which ones it
- * has handled: `msgs[n]` is the messages sent to n, less those that n has handled. The state count is the
- * same as long as no identity reaches a node twice and how far an identity travels does not depend on which
- * node starts first. Both hold for `Id[i] = i`, as in MCChangRoberts.tla.
+ * Differs: a node that has not started leaves its messages in the channel, but a chart cannot
+ * refuse a message and receive it later. So the network keeps every message, and each node
+ * remembers which ones it has handled: `msgs[n]` is the messages sent to n, less those that n has
+ * handled. The state count is the same as long as no identity reaches a node twice and how far an
+ * identity travels does not depend on which node starts first. Both hold for `Id[i] = i`, as in
+ * MCChangRoberts.tla.
  * Left out: TypeOK, which the compiler checks; Liveness.
  */
 export const changRoberts = defineProtocol({

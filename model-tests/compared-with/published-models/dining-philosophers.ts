@@ -36,8 +36,8 @@ const { createMachine, createStateConfig } = setup({
 });
 
 /**
- * One philosopher. The states `hungry` and `full` are label Loop, `eating` is Eat and `thinking` is Think.
- * The variable `hungry` of the source is true in `hungry` and in `eating`.
+ * One philosopher. The states `hungry` and `full` are label Loop, `eating` is Eat and `thinking` is
+ * Think. The variable `hungry` of the source is true in `hungry` and in `eating`.
  */
 const philosopher = (seat: Seat) => {
   const { self } = seat;
@@ -78,8 +78,8 @@ const table = (philosophers: readonly Philosopher[]) =>
   });
 
 /**
- * The dining philosophers of Chandy and Misra: after eating, a philosopher cleans its forks and hands them
- * to its neighbors.
+ * The dining philosophers of Chandy and Misra: after eating, a philosopher cleans its forks and
+ * hands them to its neighbors.
  *
  * Left out: TypeOK, which the compiler checks; NobodyStarves, which is checked in
  * `liveness.test.ts`.

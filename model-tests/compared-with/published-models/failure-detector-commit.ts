@@ -138,8 +138,8 @@ const system = setup({
 /**
  * Non-blocking atomic commitment with failure detectors that suspect a process only after a crash.
  *
- * Left out: TypeOK; CommitValidityLtl, which the source does not check with TLC; TerminationLtl, which is
- * a liveness property.
+ * Left out: TypeOK; CommitValidityLtl, which the source does not check with TLC; TerminationLtl,
+ * which is a liveness property.
  */
 export const failureDetectorCommit = defineProtocol({
   id: 'published-nbacg',

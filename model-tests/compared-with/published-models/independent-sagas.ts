@@ -14,7 +14,8 @@ interface Saga {
 /**
  * A saga of three steps. Each takes effect at once, without messages to a service.
  *
- * Source: saga.specl. Events are named after the actions there, and states after the values of `saga_pc`.
+ * Source: saga.specl. Events are named after the actions there, and states after the values of
+ * `saga_pc`.
  */
 const sagaOfThreeSteps = setup({
   types: {

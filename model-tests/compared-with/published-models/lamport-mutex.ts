@@ -24,7 +24,10 @@ interface Context {
   readonly clock: number;
   /** `req[p]`: the clock of the last known request of each process, or 0 for none. */
   readonly requests: Readonly<Record<ProcessId, number>>;
-  /** `ack[p]`: the processes that have acknowledged its own request. A set, in the order of `processes`. */
+  /**
+   * `ack[p]`: the processes that have acknowledged its own request. A set, in the order of
+   * `processes`.
+   */
   readonly acknowledged: readonly ProcessId[];
 }
 
@@ -126,8 +129,8 @@ const process = setup({
  * Lamport's mutual exclusion with timestamps, over FIFO channels.
  *
  * Left out: TypeOK, which the compiler checks.
- * Differs: BoundedNetwork allows at most three messages in a channel. Here it is stated as at most one of
- * each type, which is the reason that the source gives for the bound and is faster to check.
+ * Differs: BoundedNetwork allows at most three messages in a channel. Here it is stated as at most
+ * one of each type, which is the reason that the source gives for the bound and is faster to check.
  */
 export const lamportMutex = defineProtocol({
   id: 'published-lamport-mutex',

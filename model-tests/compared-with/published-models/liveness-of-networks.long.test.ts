@@ -16,7 +16,8 @@ import { lamportMutex } from './lamport-mutex.ts';
 import { pingPong } from './ping-pong.ts';
 
 describe('The ping-pong of Stateright', () => {
-  // "must reach max" in src/actor/actor_test_util.rs; the tests of src/actor/model.rs assert the verdicts.
+  // "must reach max" in src/actor/actor_test_util.rs; the tests of src/actor/model.rs assert the
+  // verdicts.
   const numberMax = 3;
   const count = (view: Parameters<AnyTest>[0], id: string) =>
     contextOf<{ readonly count: number }>(view, id).count;
@@ -39,7 +40,8 @@ describe('The ping-pong of Stateright', () => {
 });
 
 describe('Two-phase commit', () => {
-  // Bernstein, Hadzilacos & Goodman 1987, §7.3 and §7.4: by AC2, a process cannot reverse its decision.
+  // Bernstein, Hadzilacos & Goodman 1987, §7.3 and §7.4: by AC2, a process cannot reverse its
+  // decision.
   const decided: AnyTest = (view) =>
     view.processes.every(({ context }) => (context as { decision: unknown }).decision !== null);
   const parameters = { participants: 2, crashes: 1 };
@@ -109,7 +111,8 @@ describe('The alternating-bit protocol', () => {
     const choices = { parameters: { queueMax: 1 } };
     const { verdict, trace } = askedOf(alternatingBit, disagree, choices);
     expect(verdict).toBe('violated');
-    // TLC's counterexample is the end of this one: it alternates SndAck and RcvAck from the initial state.
+    // TLC's counterexample is the end of this one: it alternates SndAck and RcvAck from the initial
+    // state.
     const { model, initial, steps } = trace as Trace;
     const theirs = { model, initial, steps: steps.slice(-2), cycle: { start: 0 } };
     const short = shortenTrace(theirs, 'asked');
@@ -122,8 +125,8 @@ describe('The alternating-bit protocol', () => {
 });
 
 describe("Lamport's mutual exclusion", () => {
-  // Lamport 1978: "If every process which is granted the resource eventually releases it, then every
-  // request is eventually granted" (condition III).
+  // Lamport 1978: "If every process which is granted the resource eventually releases it, then
+  // every request is eventually granted" (condition III).
   const requests = (view: Parameters<AnyTest>[0]) =>
     contextOf<{ readonly requests: Readonly<Record<string, number>> }>(view, 'process1').requests;
   const granted = (protocol: Protocol, fairness: Fair) =>

@@ -10,7 +10,8 @@ function inOneOf(...states: readonly object[]): AnyTest {
 }
 
 describe("Peterson's algorithm", () => {
-  // Peterson 1981: a process that waits for its critical section enters it, if both processes keep running.
+  // Peterson 1981: a process that waits for its critical section enters it, if both processes keep
+  // running.
   const waits = inOneOf({ p1: 'a1' }, { p1: 'a2' }, { p1: 'a3' });
   const entersCs = { whenever: waits, eventually: inOneOf({ p1: 'cs' }) };
   const bothGoOn = [weak(stimulus('p1')), weak(stimulus('p2'))];
@@ -58,7 +59,8 @@ describe("Peterson's algorithm", () => {
 });
 
 describe('The dining philosophers of Chandy and Misra', () => {
-  // DiningPhilosophers.tla, NobodyStarves: holds for `fair process`, that is, weak fairness of each.
+  // DiningPhilosophers.tla, NobodyStarves: holds for `fair process`, that is, weak fairness of
+  // each.
   const parameters = { philosophers: 3 };
   const hungry = { whenever: inOneOf({ p1: 'hungry' }), eventually: inOneOf({ p1: 'eating' }) };
   const eats = (fairness: readonly ReturnType<typeof weak>[]) =>

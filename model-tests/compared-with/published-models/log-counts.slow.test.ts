@@ -21,7 +21,8 @@ describe('Raft with a static configuration', () => {
 });
 
 describe('Raft with one election', () => {
-  // Counted by TLC with symmetry of the servers, without the variables that only bound or record the run.
+  // Counted by TLC with symmetry of the servers, without the variables that only bound or record
+  // the run.
   it('has the state count of TLC with 3 servers and one value', () => {
     const result = checkSync(raft);
     expect([result.verdict, result.distinctStates, result.depth]).toEqual(['holds', 6_247, 35]);

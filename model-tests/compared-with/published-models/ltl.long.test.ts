@@ -25,7 +25,8 @@ describe('The detection of termination on a ring', () => {
       return tpos === 0 && tcolor === 'white' && color[0] === 'white' && active[0] === false;
     }) satisfies AnyTest,
   };
-  // WF_vars(System): the token keeps moving. Nothing forces a node to send a message or to become idle.
+  // WF_vars(System): the token keeps moving. Nothing forces a node to send a message or to become
+  // idle.
   const system = [weak(stimulus('initiateProbe')), weak(stimulus('passToken'))];
   const asked = (formula: string, fairness: Fair = system) =>
     askedOf(terminationDetection, ltl(formula, { formula, where }, { fairness }));
@@ -72,7 +73,8 @@ describe("Peterson's algorithm", () => {
     expect(asked('[] !(first && second)').verdict).toBe('holds');
   });
 
-  // Manna & Pnueli 1995: 1-bounded overtaking. The other process enters at most once before a waiting one.
+  // Manna & Pnueli 1995: 1-bounded overtaking. The other process enters at most once before a
+  // waiting one.
   it('lets a waiting process be overtaken at most once, under any fairness', () => {
     const once = '[] (waits -> !second W (second W (!second W first)))';
     expect(asked(once).verdict).toBe('holds');

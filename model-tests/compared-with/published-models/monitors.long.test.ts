@@ -76,8 +76,9 @@ describe("A monitor of Peterson's algorithm", () => {
     expect(verdictOf(waiting, [])).toEqual(['violated']);
   });
 
-  // In Peterson 1981, a process sets the turn after it has claimed its interest. From then on it is overtaken
-  // at most once. Between wanting to enter and claiming, it can be overtaken any number of times.
+  // In Peterson 1981, a process sets the turn after it has claimed its interest. From then on it is
+  // overtaken at most once. Between wanting to enter and claiming, it can be overtaken any number
+  // of times.
   it('sees a process overtaken repeatedly before it has claimed its interest', () => {
     expect(verdictOf(overtaking)).toEqual(['violated']);
   });

@@ -42,7 +42,8 @@ export interface Accept {
 /**
  * `node[r]`, `pc[r]`, and the messages in `msgs` with the source `r`.
  *
- * Left out: the leader that it knows, because that is the replica that sent the Prepare of its ballot.
+ * Left out: the leader that it knows, because that is the replica that sent the Prepare of its
+ * ballot.
  */
 export interface Replica {
   readonly value: Command | null;
@@ -114,7 +115,10 @@ export function sending(replica: Replica, ballot: number, messages: Partial<Sent
   return { ...replica, sent: replica.sent.with(ballot - 1, sent) };
 }
 
-/** The state after a replica changes, sorted so that states that differ only by a permutation of replicas are equal. */
+/**
+ * The state after a replica changes, sorted so that states that differ only by a permutation of
+ * replicas are equal.
+ */
 export function changed(state: MultiPaxosState, index: number, replica: Replica): MultiPaxosState {
   const replicas = state.replicas.with(index, shared(replica));
   const textOf = (one: Replica) => texts.get(one) ?? '';
@@ -127,7 +131,10 @@ export function changed(state: MultiPaxosState, index: number, replica: Replica)
 const replicasByText = new Map<string, Replica>();
 const texts = new WeakMap<Replica, string>();
 
-/** One shared object for equal replicas. There are few of them, so their texts are computed only once. */
+/**
+ * One shared object for equal replicas. There are few of them, so their texts are computed only
+ * once.
+ */
 function shared(replica: Replica): Replica {
   const text = JSON.stringify(replica);
   const known = replicasByText.get(text);

@@ -43,8 +43,8 @@ type Action =
  *
  * States that differ only by a permutation of replicas are merged.
  *
- * Source: MultiPaxos.tla. Every event is tried in every state, so one event stands for several macros of the source if
- * at most one of them can be enabled.
+ * Source: MultiPaxos.tla. Every event is tried in every state, so one event stands for several
+ * macros of the source if at most one of them can be enabled.
  */
 const system = setup({
   types: {
@@ -206,8 +206,8 @@ export const multiPaxos = defineProtocol({
     canTerminate: reachable('every command is answered and every replica is done', (view) =>
       view.process('multiPaxos').context.replicas.every(({ isDone }) => isDone),
     ),
-    // A CommitNotice does not name its ballot, so a replica that has accepted another command in an earlier ballot
-    // commits that one. The source does not check this.
+    // A CommitNotice does not name its ballot, so a replica that has accepted another command in an
+    // earlier ballot commits that one. The source does not check this.
     canDisagree: reachable('replicas have committed different commands in a slot', (view) => {
       const { replicas, commands } = view.process('multiPaxos').context;
       return commands.some((_, slot) => {

@@ -59,7 +59,9 @@ describe('The naive interpreter and the compiled system', () => {
   );
 });
 
-/** Gives equal texts for equal states, regardless of the order of keys and of unordered messages. */
+/**
+ * Gives equal texts for equal states, regardless of the order of keys and of unordered messages.
+ */
 function textFor(order: string): (value: unknown) => string {
   const addressOf = ({ from, to }: StateRecord['messages'][number]) => `${from} ${to}`;
   const inOrder = (key: string, value: unknown): unknown => {

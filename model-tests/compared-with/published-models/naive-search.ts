@@ -19,7 +19,8 @@ export interface Found {
 }
 
 /**
- * Visits every reachable state within the constraint in breadth-first order, with the naive interpreter.
+ * Visits every reachable state within the constraint in breadth-first order, with the naive
+ * interpreter.
  *
  * Cost: that of {@link naiveCounts}, plus the memory for every transition.
  */
@@ -35,8 +36,8 @@ export function naiveSearch(protocol: Protocol, parameters: GivenParameters): Fo
 }
 
 /**
- * Counts every reachable state within the constraint, with the naive interpreter: each local step is
- * recomputed wherever it is taken.
+ * Counts every reachable state within the constraint, with the naive interpreter: each local step
+ * is recomputed wherever it is taken.
  *
  * @param visit - Called with every state and its successors within the constraint.
  * @returns Distinct states, generated states and depth, as TLC counts them.

@@ -40,7 +40,10 @@ type Phase2b = Extract<Step, { readonly type: 'phase2b' }>;
 
 /** To the process that announces aborts: this instance has chosen `aborted`. */
 type ChoseAborted = { readonly type: 'choseAborted'; readonly way: Way };
-/** To the first instance: this one has chosen `prepared`. `other` is a way in which the first may have chosen it. */
+/**
+ * To the first instance: this one has chosen `prepared`. `other` is a way in which the first may
+ * have chosen it.
+ */
 type ChosePrepared = { readonly type: 'chosePrepared'; readonly way: Way; readonly other: Way };
 type Decision = { readonly type: 'commit' | 'abort' };
 
@@ -56,8 +59,8 @@ const ways = ([0, 1] as const).flatMap((ballot) =>
 const managers = processIds('manager', 2);
 
 /**
- * A resource manager with the instance of Paxos that decides on it. Instances don't read each other's
- * messages, so the messages sent are part of the context.
+ * A resource manager with the instance of Paxos that decides on it. Instances don't read each
+ * other's messages, so the messages sent are part of the context.
  */
 const manager = setup({
   types: {
@@ -176,13 +179,13 @@ const announcer = setup({
 }).createMachine({ id: 'announcer', on: { choseAborted: { actions: 'announceAbort' } } });
 
 /**
- * Paxos Commit with two resource managers, three acceptors and two ballots; the network is the set of all
- * messages ever sent.
+ * Paxos Commit with two resource managers, three acceptors and two ballots; the network is the set
+ * of all messages ever sent.
  *
- * Each process is a resource manager and the instance of Paxos that decides on it, because the leader's steps read many
- * messages of one instance at once. A commit depends on both instances: the second sends the first each way in which
- * it has chosen `prepared`, for each way in which the first may have. These messages follow from its state, so
- * the states are those of the source.
+ * Each process is a resource manager and the instance of Paxos that decides on it, because the
+ * leader's steps read many messages of one instance at once. A commit depends on both instances:
+ * the second sends the first each way in which it has chosen `prepared`, for each way in which the
+ * first may have. These messages follow from its state, so the states are those of the source.
  * Left out: PCTypeOK, which the compiler checks.
  */
 export const paxosCommit = defineProtocol({

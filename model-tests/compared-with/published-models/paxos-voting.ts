@@ -72,7 +72,9 @@ function showsSafe(state: PaxosState, quorum: readonly string[], proposal: Messa
   );
 }
 
-/** NoneOtherChoosableAt: some quorum has voted for the value, or has not voted and no longer can. */
+/**
+ * NoneOtherChoosableAt: some quorum has voted for the value, or has not voted and no longer can.
+ */
 function noneOtherIsChoosable(state: PaxosState, ballot: number, value: string): boolean {
   return someQuorum(state, (acceptor) => {
     const votes = messagesOf(state, '2b').filter(

@@ -27,8 +27,8 @@ interface Phase2a {
 type Action = Phase1a | Phase1b | Phase2a | Phase2b;
 
 /**
- * All of Paxos in one chart, because Phase2a reads the messages of a whole quorum at once. A chart that
- * received them one at a time would have states that the source does not have.
+ * All of Paxos in one chart, because Phase2a reads the messages of a whole quorum at once. A chart
+ * that received them one at a time would have states that the source does not have.
  */
 const system = setup({
   types: {
@@ -75,7 +75,8 @@ const system = setup({
 });
 
 /**
- * Single-decree Paxos without leaders and learners; the network is the set of all messages ever sent.
+ * Single-decree Paxos without leaders and learners; the network is the set of all messages ever
+ * sent.
  *
  * Left out: TypeOK, which the compiler checks; the liveness property of MCLSpec.
  */

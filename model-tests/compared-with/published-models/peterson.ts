@@ -12,7 +12,10 @@ const { createMachine, createStateConfig } = setup({
     context: {} as { readonly c1: boolean; readonly c2: boolean; readonly turn: Process },
     /** A process takes its next step: each label has exactly one. */
     events: {} as { type: 'p1' } | { type: 'p2' },
-    /** The events for monitors: a process wants to enter its critical section, is in it, or has left it. */
+    /**
+     * The events for monitors: a process wants to enter its critical section, is in it, or has left
+     * it.
+     */
     emitted: {} as { readonly type: 'wants' | 'enters' | 'leaves'; readonly by: Process },
   },
   guards: {

@@ -62,8 +62,8 @@ const ponger = setup({
  *
  * Stateright's lossy duplicating network delivers a message without removing it, or drops it. Here
  * that is a `set` with unbounded loss and duplication: a duplicate is delivered and stays.
- * Differs: a delivery may also remove the message, which combines a duplicate and a drop in one step. So
- * the same states are reached by more transitions.
+ * Differs: a delivery may also remove the message, which combines a duplicate and a drop in one
+ * step. So the same states are reached by more transitions.
  * Left out: `#in` and `#out`, which Stateright keeps at 0 in the checks whose counts are asserted;
  * "must exceed max"; "must reach max", which is checked in `liveness-of-networks.long.test.ts`.
  */

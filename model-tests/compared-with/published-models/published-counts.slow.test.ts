@@ -52,15 +52,15 @@ describe('Voting', () => {
 });
 
 describe('Voting as in VoteProof.tla', () => {
-  // TLC, run with several workers, reports a depth of 15. The breadth-first depth of the same states and steps
-  // is 14: workers that run ahead of each other can only find a longer path.
+  // TLC, run with several workers, reports a depth of 15. The breadth-first depth of the same
+  // states and steps is 14: workers that run ahead of each other can only find a longer path.
   it('has the state count of TLC with 3 acceptors, 2 values and 3 ballots', () => {
     const { verdict, distinctStates, depth } = checkSync(voteProof);
     expect([verdict, distinctStates, depth]).toEqual(['holds', 6_962, 14]);
   });
 
-  // One stimulus for each way in which TLC finds a vote safe would make 894, too many to try in every state.
-  // Instead, the ways are counted in each state, plus one for the initial state.
+  // One stimulus for each way in which TLC finds a vote safe would make 894, too many to try in
+  // every state. Instead, the ways are counted in each state, plus one for the initial state.
   it('has as many steps as TLC generates', () => {
     const { states } = stateGraph(voteProof);
     const ways = states.map(({ record }) => {

@@ -2,7 +2,10 @@ import { defineProtocol, integer, role } from '#faultline';
 import { assign, setup } from 'xstate';
 import { indices } from './lists.ts';
 
-/** A shared counter and, for each of two processes, the value it has read and its remaining increments. */
+/**
+ * A shared counter and, for each of two processes, the value it has read and its remaining
+ * increments.
+ */
 interface Race {
   readonly n: number;
   readonly read: readonly (number | null)[];
@@ -43,7 +46,9 @@ const race = setup({
   },
 });
 
-/** Two processes that each increment a shared counter several times, with a separate read and write. */
+/**
+ * Two processes that each increment a shared counter several times, with a separate read and write.
+ */
 export const racingCounters = defineProtocol({
   id: 'published-racing-counters',
   title: 'Two processes that increment a counter',

@@ -11,7 +11,10 @@ import {
 
 type MessageOf<Type extends Message['type']> = Extract<Message, { readonly type: Type }>;
 
-/** The state after the message at this index is received, or undefined if its receiver cannot handle it. */
+/**
+ * The state after the message at this index is received, or undefined if its receiver cannot handle
+ * it.
+ */
 export function afterReceiving(state: RaftState, place: number): RaftState | undefined {
   const { message, count = 0 } = state.letters[place] ?? {};
   if (message === undefined) return undefined;

@@ -121,8 +121,8 @@ export function changed(state: RaftState, index: number, changes: Partial<Server
 /**
  * The representative of all states that differ from this one only by a permutation of servers.
  *
- * Servers are sorted by the parts of their state that don't refer to other servers. For servers with equal
- * parts, every order is tried, and the one with the first text is used.
+ * Servers are sorted by the parts of their state that don't refer to other servers. For servers
+ * with equal parts, every order is tried, and the one with the first text is used.
  */
 export function representativeOf(state: RaftState): RaftState {
   const texts = state.servers.map(({ term, role, votesGranted, log, commitIndex }) =>

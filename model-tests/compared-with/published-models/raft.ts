@@ -111,7 +111,9 @@ const system = setup({
   },
 });
 
-/** Raft with one value, one election and no restarts. A leader sends a server one request at a time. */
+/**
+ * Raft with one value, one election and no restarts. A leader sends a server one request at a time.
+ */
 export const raft = defineProtocol({
   id: 'published-raft',
   title: 'Raft (Raft.tla of Vanlightly)',
@@ -172,7 +174,10 @@ function isQuorum({ servers }: RaftState, some: readonly number[]): boolean {
   return some.length * 2 > servers.length;
 }
 
-/** The largest index that a majority has replicated, if its term is the leader's; otherwise the commit index. */
+/**
+ * The largest index that a majority has replicated, if its term is the leader's; otherwise the
+ * commit index.
+ */
 function agreedIndex(state: RaftState, leader: number): number {
   const { log, matchIndex, term, commitIndex } = serverOf(state, leader);
   const agreed = log

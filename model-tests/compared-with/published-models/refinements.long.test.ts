@@ -51,7 +51,8 @@ const votes = refining(
   ),
 );
 
-// Paxos.tla: THEOREM Spec => V!Spec, with the votes taken from the 2b messages and maxBal mapped to itself.
+// Paxos.tla: THEOREM Spec => V!Spec, with the votes taken from the 2b messages and maxBal mapped to
+// itself.
 const messages = refining(
   paxos,
   refines(

@@ -50,7 +50,10 @@ interface Task {
   readonly acks: readonly ProcessId[];
 }
 
-/** `AbdActor`: queries a majority for the newest value, stores it at a majority, and then answers the client. */
+/**
+ * `AbdActor`: queries a majority for the newest value, stores it at a majority, and then answers
+ * the client.
+ */
 const server = setup({
   types: {
     input: {} as Place,
@@ -204,8 +207,8 @@ const server = setup({
 /**
  * A register replicated on several servers, after Attiya, Bar-Noy and Dolev.
  *
- * Each message is delivered once, and stays in flight while its receiver ignores it. The calls and answers
- * are part of the state, as in the source.
+ * Each message is delivered once, and stays in flight while its receiver ignores it. The calls and
+ * answers are part of the state, as in the source.
  */
 export const registerAbd = defineProtocol({
   id: 'published-register-abd',
@@ -239,7 +242,9 @@ function taskOf({ task }: { readonly task: Task | null }): Task {
   return task;
 }
 
-/** The value to store after the query phase: the newest one for a read, or the new one for a write. */
+/**
+ * The value to store after the query phase: the newest one for a read, or the new one for a write.
+ */
 function toStore(context: Place & { readonly task: Task | null }): Stored {
   const { responses, write } = taskOf(context);
   const newest = Object.values(responses).reduce(newerOf);

@@ -201,8 +201,8 @@ const server = setup({
 /**
  * A register that is written once, by single-decree Paxos.
  *
- * Each message is delivered once, and stays in flight while its receiver ignores it. The calls and answers
- * are part of the state, as in the source.
+ * Each message is delivered once, and stays in flight while its receiver ignores it. The calls and
+ * answers are part of the state, as in the source.
  */
 export const registerPaxos = defineProtocol({
   id: 'published-register-paxos',

@@ -18,7 +18,8 @@ const register = setup({
   guards: {
     isAtomic: ({ context }) => context.isAtomic,
     isStored: ({ context }) => context.isStored,
-    // A read that overlaps a write of a regular register returns either the old value or the new one.
+    // A read that overlaps a write of a regular register returns either the old value or the new
+    // one.
     givesOld: ({ context }) => !context.isAtomic || !context.isStored,
     givesNew: ({ context }) => !context.isAtomic || context.isStored,
   },

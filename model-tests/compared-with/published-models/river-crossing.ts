@@ -46,7 +46,10 @@ const river = setup({
   },
 });
 
-/** Equal numbers of missionaries and cannibals cross a river. Missionaries must never be outnumbered on a bank. */
+/**
+ * Equal numbers of missionaries and cannibals cross a river. Missionaries must never be outnumbered
+ * on a bank.
+ */
 export const riverCrossing = defineProtocol({
   id: 'published-river-crossing',
   title: 'Missionaries and cannibals',

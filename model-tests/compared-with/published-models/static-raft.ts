@@ -7,7 +7,9 @@ interface Server {
   readonly isPrimary: boolean;
   /** The terms of its entries. */
   readonly log: readonly number[];
-  /** Whether it belongs to the configuration, which is the same for all servers and never changes. */
+  /**
+   * Whether it belongs to the configuration, which is the same for all servers and never changes.
+   */
   readonly isMember: boolean;
 }
 
@@ -38,7 +40,8 @@ type ByQuorum = {
 };
 
 /**
- * All servers in one chart, because they read each other's state directly instead of sending messages.
+ * All servers in one chart, because they read each other's state directly instead of sending
+ * messages.
  *
  * The context is the representative of all states that differ only by a permutation of servers.
  *
@@ -129,7 +132,10 @@ const system = setup({
   },
 });
 
-/** Raft as in MongoDB, with a fixed configuration: servers pull log entries and roll back conflicting ones. */
+/**
+ * Raft as in MongoDB, with a fixed configuration: servers pull log entries and roll back
+ * conflicting ones.
+ */
 export const staticRaft = defineProtocol({
   id: 'published-static-raft',
   title: 'Raft with a static configuration (MongoStaticRaft.tla)',
@@ -247,7 +253,10 @@ function changed(state: State, which: readonly number[], changes: Partial<Server
   return representativeOf({ ...state, servers });
 }
 
-/** The representative of all states that differ only by a permutation of servers, which never refer to each other. */
+/**
+ * The representative of all states that differ only by a permutation of servers, which never refer
+ * to each other.
+ */
 function representativeOf(state: State): State {
   const byText = state.servers.map((server) => [JSON.stringify(server), server] as const);
   const sorted = byText.sort(([left], [right]) => (left < right ? -1 : Number(left > right)));

@@ -22,8 +22,8 @@ type Action =
   | { readonly type: 'deactivate'; readonly i: number };
 
 /**
- * All nodes in one chart, because sending a message activates its receiver in the same step, and the token
- * is never in flight.
+ * All nodes in one chart, because sending a message activates its receiver in the same step, and
+ * the token is never in flight.
  */
 const ring = setup({
   types: { input: {} as Ring, context: {} as Ring, events: {} as Action },

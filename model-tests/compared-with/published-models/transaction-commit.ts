@@ -17,7 +17,9 @@ const { createMachine, createStateConfig } = setup({
   },
 });
 
-/** All resource managers. Each is a region, because its steps depend on the states of the others. */
+/**
+ * All resource managers. Each is a region, because its steps depend on the states of the others.
+ */
 const resourceManagers = (ids: readonly ResourceManager[]) => {
   const canCommit = and(
     ids.map((rm) => or([stateIn({ [rm]: 'prepared' }), stateIn({ [rm]: 'committed' })])),

@@ -18,11 +18,16 @@ interface Participant {
 /** Every variable of nbacc_ray97.tla. Participants are indices, counted from 0. */
 interface State {
   readonly participants: readonly Participant[];
-  /** `sent`, by the index of the voter. Each participant votes at most once, so this list represents the set. */
+  /**
+   * `sent`, by the index of the voter. Each participant votes at most once, so this list represents
+   * the set.
+   */
   readonly sent: Votes;
 }
 
-/** In every step, a process first receives any subset of the votes and reads its failure detector. */
+/**
+ * In every step, a process first receives any subset of the votes and reads its failure detector.
+ */
 interface Heard {
   /** The process that takes the step. */
   readonly i: number;

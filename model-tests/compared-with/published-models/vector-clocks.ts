@@ -8,8 +8,8 @@ type Tick = { readonly type: 'tick'; readonly process: number };
 type Merge = { readonly type: 'merge'; readonly from: number; readonly to: number };
 
 /**
- * The clocks of all processes in one chart, because a merge reads the current clock of one process and
- * updates that of another in the same step.
+ * The clocks of all processes in one chart, because a merge reads the current clock of one process
+ * and updates that of another in the same step.
  */
 const clocks = setup({
   types: {
@@ -45,7 +45,10 @@ const clocks = setup({
   },
 });
 
-/** Vector clocks: each process counts its own events, and a merge copies everything that another knows. */
+/**
+ * Vector clocks: each process counts its own events, and a merge copies everything that another
+ * knows.
+ */
 export const vectorClocks = defineProtocol({
   id: 'published-vector-clocks',
   title: 'Vector clocks (Specl)',

@@ -73,9 +73,9 @@ export const voteProof = defineProtocol({
 });
 
 /**
- * The number of ways in which TLC finds an action enabled in a state. TLC expands the definition of SafeAt as part
- * of the action: it counts every quorum and earlier ballot that show a value safe separately, and also every way
- * in which that ballot is safe.
+ * The number of ways in which TLC finds an action enabled in a state. TLC expands the definition of
+ * SafeAt as part of the action: it counts every quorum and earlier ballot that show a value safe
+ * separately, and also every way in which that ballot is safe.
  */
 export function waysToStep(state: VotingState, ballotMax: number): number {
   const ways = stepsOf(Object.keys(state.votes), ballotMax).map((step) => {

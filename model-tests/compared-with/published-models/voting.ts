@@ -166,7 +166,10 @@ export function sortedVotes(votes: readonly Vote[]): readonly Vote[] {
   return votes.toSorted(([one], [other]) => one - other);
 }
 
-/** Each possible last vote of a quorum before a ballot: its ballot and voter, or -1 and null for none. */
+/**
+ * Each possible last vote of a quorum before a ballot: its ballot and voter, or -1 and null for
+ * none.
+ */
 function lastVotes(quorum: readonly string[], ballot: number) {
   const cast = indices(ballot).flatMap((last) => quorum.map((voter) => ({ last, voter })));
   return [{ last: -1, voter: null }, ...cast];

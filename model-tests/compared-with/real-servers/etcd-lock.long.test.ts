@@ -14,7 +14,9 @@ function missing(): string | undefined {
   return version.includes('Version: 3.4.') ? undefined : 'only etcd 3.4 has the bug';
 }
 
-/** Clients of the lock service that etcd offers itself. It executes the lock of the client library. */
+/**
+ * Clients of the lock service that etcd offers itself. It executes the lock of the client library.
+ */
 class LockClients {
   readonly #server: EtcdServer;
   readonly #expiring: readonly unknown[];

@@ -12,7 +12,10 @@ describe.each([
   const keyOf = (name: string) => ['nodes', ...name.split('/')];
   const nameOf = ({ key }: Pick<KeyValue, 'key'>) => key.slice(1).join('/');
 
-  /** A server with a watch. One transaction has written all keys in reverse order, each with its name as its value. */
+  /**
+   * A server with a watch. One transaction has written all keys in reverse order, each with its
+   * name as its value.
+   */
   function filled() {
     const server = new RoleRunner(etcd({ sessions: ['ada'] }));
     const ask = (request: EventData) => server.request('ada', request);

@@ -20,7 +20,10 @@ const merged = (...parts: readonly fc.Arbitrary<object>[]) =>
   fc.tuple(...parts).map((all) => Object.assign({}, ...all) as EventData);
 const is = fc.constant;
 
-/** At most 12 different keys: etcd's sort keeps ties in the order of their keys only up to that length. */
+/**
+ * At most 12 different keys: etcd's sort keeps ties in the order of their keys only up to that
+ * length.
+ */
 const key = fc.constantFrom(
   ['a'],
   ['ab'],
@@ -49,7 +52,10 @@ const value = fc.constantFrom<unknown>(
 );
 const leaseId = fc.constantFrom('ada', 'bob', 'x', 'y');
 const lease = fc.option(leaseId, { freq: 2 });
-/** `requestAt` counts a negative revision back from the current one, so that it stays interesting in a long run. */
+/**
+ * `requestAt` counts a negative revision back from the current one, so that it stays interesting in
+ * a long run.
+ */
 const revision = fc.integer({ min: -6, max: 2 });
 const call = fc.nat(3);
 const prevKv = fc.boolean();

@@ -3,7 +3,9 @@ import { Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { freePorts, ServerProcess, temporaryFolder } from './server-process.ts';
 
-/** A reply of etcd's HTTP API. Numbers of 64 bits are strings, and zeros and `false` are left out. */
+/**
+ * A reply of etcd's HTTP API. Numbers of 64 bits are strings, and zeros and `false` are left out.
+ */
 export type Reply = Readonly<Record<string, unknown>>;
 
 /** etcd with one member, on a free port and with its data in a temporary folder. */

@@ -68,7 +68,8 @@ export class EtcdService implements RealService {
   /**
    * Starts a server on which these leases exist.
    *
-   * @param hasOneWatchEach - Whether a client closes its watch when it opens another one, as those of the recipes do.
+   * @param hasOneWatchEach - Whether a client closes its watch when it opens another one, as those
+   *   of the recipes do.
    */
   static async start(
     leases: readonly etcd.LeaseId[],
@@ -360,8 +361,8 @@ function pathOf(text: string): etcd.Key {
 }
 
 /**
- * A key, or a path and all keys below it. `0` is the character after `/`. The range of `a` would also contain `a-2`, so the
- * tests have no such key beside a path that they use in `under`.
+ * A key, or a path and all keys below it. `0` is the character after `/`. The range of `a` would
+ * also contain `a-2`, so the tests have no such key beside a path that they use in `under`.
  */
 function rangeFor(range: etcd.KeyRange): object {
   if ('key' in range) return { key: pathText(range.key) };

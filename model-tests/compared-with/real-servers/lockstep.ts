@@ -23,8 +23,8 @@ export interface RealService {
   /** Repeats the process's step. Replies may come later. */
   take(step: ServiceStep): Promise<void>;
   /**
-   * A message without the details that the service doesn't determine, such as the order of a set. Undefined if it may
-   * or may not be sent.
+   * A message without the details that the service doesn't determine, such as the order of a set.
+   * Undefined if it may or may not be sent.
    */
   comparable(message: EventData): EventData | undefined;
   /** Kills the server with `kill -9`. */
@@ -41,15 +41,15 @@ export interface Walk {
   readonly seed: number;
   readonly stepsMax: number;
   /**
-   * How many steps a service takes between two restarts that the protocol doesn't know of. Absent if the protocol has
-   * crashes of its own.
+   * How many steps a service takes between two restarts that the protocol doesn't know of. Absent
+   * if the protocol has crashes of its own.
    */
   readonly restartEvery?: number;
 }
 
 /**
- * Walks through a protocol at random. Whenever a process takes a step for which there is a service, the service takes
- * it too, and has to send the same messages.
+ * Walks through a protocol at random. Whenever a process takes a step for which there is a service,
+ * the service takes it too, and has to send the same messages.
  *
  * @returns The actions of the services: the types of the messages, events and timers, and `crash`.
  */
@@ -91,7 +91,9 @@ export async function walkInLockstep(protocol: Protocol, walk: Walk): Promise<re
   return taken;
 }
 
-/** Waits for the messages that a service has to send, and compares them. `path` explains a failure. */
+/**
+ * Waits for the messages that a service has to send, and compares them. `path` explains a failure.
+ */
 export async function expectSent(
   service: RealService,
   expected: readonly EventData[],
@@ -105,7 +107,10 @@ export async function expectSent(
   expect(comparable(service, service.sent.splice(0)), path.join('\n')).toEqual(wanted);
 }
 
-/** Messages on different connections can overtake each other, so they are sorted by receiver, type and watch. */
+/**
+ * Messages on different connections can overtake each other, so they are sorted by receiver, type
+ * and watch.
+ */
 function comparable(service: RealService, messages: readonly EventData[]): readonly EventData[] {
   const connectionOf = ({ to, type, watch }: EventData) => `${String(to)} ${type} ${String(watch)}`;
   return messages

@@ -271,7 +271,10 @@ describe('The role of etcd', () => {
     expect(canReach({ server: etcd(), client }, isLost, { faults })).toBe(false);
   });
 
-  /** Takes the key `lock` with a lease, and never releases it. The other client waits until it is deleted. */
+  /**
+   * Takes the key `lock` with a lease, and never releases it. The other client waits until it is
+   * deleted.
+   */
   function lockWith(
     server: Roles[string],
     grant: object | undefined,

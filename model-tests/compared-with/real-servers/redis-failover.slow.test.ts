@@ -284,7 +284,10 @@ function execute(keys: Keys, step: Exclude<Step, number>, now: number): unknown 
   }
 }
 
-/** All lists of replies, from a model that keeps every request, and can cut off that list before any step, or before a reply. */
+/**
+ * All lists of replies, from a model that keeps every request, and can cut off that list before any
+ * step, or before a reply.
+ */
 function plainOutcomes(steps: readonly Step[], failovers: number): readonly string[] {
   type Entry = readonly [step: Exclude<Step, number>, time: number];
   const outcomes = new Set<string>();
@@ -304,7 +307,8 @@ function plainOutcomes(steps: readonly Step[], failovers: number): readonly stri
     const waits = steps.slice(0, index).filter((one) => typeof one === 'number');
     const longer = [...log, [step, waits.reduce((sum, ms) => sum + ms, 0)] as const];
     visit(index + 1, longer, left, heard.concat(replay(longer)));
-    // The library resends the request. A release has no reply, so the requests after it can have run as well.
+    // The library resends the request. A release has no reply, so the requests after it can have
+    // run as well.
     let sent: readonly Entry[] = log;
     for (const next of left > 0 ? steps.slice(index) : []) {
       if (typeof next === 'number') break;

@@ -27,7 +27,10 @@ const lua = {
 };
 
 const value = fc.constantFrom<string | number>('ada', 'bob', 7, '7', '', 0.5, -1, 'a b', 'é');
-/** Values for a counter: some are no integers for Redis, and some are at the limits of 53 and 64 bits. */
+/**
+ * Values for a counter: some are no integers for Redis, and some are at the limits of 53 and 64
+ * bits.
+ */
 const counterValue = fc.constantFrom<string | number>(
   ...[0, -1, '-0', '007', '+1', ' 1', 1.5, '1e3'],
   ...['9007199254740993', '9223372036854775807', '-9223372036854775808', '9223372036854775808'],
@@ -354,7 +357,10 @@ const queueRequest = fc.oneof(
   }),
 ) as fc.Arbitrary<EventData>;
 
-/** Whether a transaction pushes to two lists of one blocked client, in another order than the client lists them. */
+/**
+ * Whether a transaction pushes to two lists of one blocked client, in another order than the client
+ * lists them.
+ */
 function dependsOnVersion({ commands = [] }: EventData, blocked: RedisContext['blocked'] = []) {
   const pushed = (commands as readonly string[][]).flatMap(([name = '', key = '', target = '']) =>
     /PUSH/i.test(name) ? [key] : /MOVE/i.test(name) ? [target] : [],
@@ -390,7 +396,8 @@ it('The role of Redis serves blocked clients like Redis', async ({ skip }) => {
       service.sent.length = 0;
     };
     for (const [from, message] of requests) {
-      // The role follows Redis 7.2 and later. `redis-role.long.test.ts` has fixed cases for these requests.
+      // The role follows Redis 7.2 and later. `redis-role.long.test.ts` has fixed cases for these
+      // requests.
       if (!isRecent && dependsOnVersion(message, blocked())) continue;
       const own = blocked().find((pop) => pop.from === from);
       if (own === undefined) {

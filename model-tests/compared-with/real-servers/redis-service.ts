@@ -22,7 +22,10 @@ import { freePorts, ServerProcess, temporaryFolder } from './server-process.ts';
 type Request = SetKey | CompareAndDelete | CompareAndExpire;
 type AnyRequest = Request | RedisCommand | RedisExec | RedisEval;
 
-/** The scripts of the lock. `KEYS` are the lock and the counter of fencing tokens; `ARGV` is the client's token. */
+/**
+ * The scripts of the lock. `KEYS` are the lock and the counter of fencing tokens; `ARGV` is the
+ * client's token.
+ */
 const scripts: Readonly<Record<Request['type'], string>> = {
   set: `if redis.call('SET', KEYS[1], ARGV[1], 'NX', 'PX', ARGV[2]) then
     return redis.call('INCR', KEYS[2])
@@ -41,12 +44,18 @@ export const redisTtlMs = 3_600_000;
 
 const run = promisify(execFile);
 
-/** The Redis that `install.sh` gets from conda-forge. It is newer than Debian's, and the role follows the newest. */
+/**
+ * The Redis that `install.sh` gets from conda-forge. It is newer than Debian's, and the role
+ * follows the newest.
+ */
 const newerRedis = fileURLToPath(
   new URL('../../user-code/database-drivers/node_modules/.redis/bin/redis-server', import.meta.url),
 );
 
-/** A Redis server that writes every change to its disk before it replies, as the server of the specs. */
+/**
+ * A Redis server that writes every change to its disk before it replies, as the server of the
+ * specs.
+ */
 export class RedisService implements RealService {
   readonly sent: EventData[] = [];
   readonly port: number;
@@ -76,7 +85,10 @@ export class RedisService implements RealService {
     });
   }
 
-  /** Starts a server without data, with the Lua of the scripts that `eval` names. Unless it is `persistent`, it has Redis's default settings. */
+  /**
+   * Starts a server without data, with the Lua of the scripts that `eval` names. Unless it is
+   * `persistent`, it has Redis's default settings.
+   */
   static async start(
     ownScripts: Readonly<Record<string, string>> = {},
     { persistent = true } = {},
@@ -119,7 +131,10 @@ export class RedisService implements RealService {
     await this.#connection('test').call('REPLICAOF', '127.0.0.1', primary.port);
   }
 
-  /** Waits until this replica has all writes of its primary. Then it stops replicating, and accepts writes itself. */
+  /**
+   * Waits until this replica has all writes of its primary. Then it stops replicating, and accepts
+   * writes itself.
+   */
   async leave(primary: RedisService): Promise<void> {
     const own = this.#connection('test');
     const other = primary.#connection('test');

@@ -13,7 +13,10 @@ interface Params {
   readonly sendId?: string;
 }
 
-/** Runs the chart of a ready-made role on its own. A request that the chart refuses with an error changes nothing. */
+/**
+ * Runs the chart of a ready-made role on its own. A request that the chart refuses with an error
+ * changes nothing.
+ */
 export class RoleRunner {
   /** The running timers, by id. */
   readonly timers = new Map<string, { readonly event: EventData; readonly delay: number }>();

@@ -83,8 +83,8 @@ async function succeeds(ping: () => Promise<unknown>): Promise<boolean> {
 }
 
 /**
- * Each worker of Vitest has its own ports. They are below those that the system hands out, which any other program could
- * get while a server is down.
+ * Each worker of Vitest has its own ports. They are below those that the system hands out, which
+ * any other program could get while a server is down.
  */
 const portCount = 4000;
 const portMin = 12_000 + (Number(process.env.VITEST_POOL_ID ?? 0) % 5) * portCount;

@@ -9,7 +9,9 @@ import { redlock } from '../../../specs/redlock/spec.ts';
 
 type Roles = ReturnType<Protocol['rolesFor']>;
 
-/** Protocols with their own declaration of a service, and the exported role that can take its place. */
+/**
+ * Protocols with their own declaration of a service, and the exported role that can take its place.
+ */
 const cases: readonly (readonly [name: string, protocol: Protocol, roles: Roles])[] = [
   [
     'etcd',

@@ -33,7 +33,10 @@ const testOf = (value: fc.Arbitrary<unknown>) =>
     partial({ ne: fc.option(value) }, 'ne'),
     fc.dictionary(fc.constantFrom('lt', 'lte', 'gt', 'gte'), value, { minKeys: 1, maxKeys: 2 }),
   );
-/** @param mayQuote - Whether numbers may be written as text. That needs an initial value, which shows the column's type. */
+/**
+ * @param mayQuote - Whether numbers may be written as text. That needs an initial value, which
+ *   shows the column's type.
+ */
 function statementsFor(row: fc.Arbitrary<string | number>, mayQuote: boolean) {
   const written = {
     ...cells,

@@ -16,7 +16,10 @@ export const create = (text: string, fields = {}) => {
   return { type: 'create', directory, name, ...fields };
 };
 
-/** Takes these locks one after another, and then closes its session. It starts again if the session expires. */
+/**
+ * Takes these locks one after another, and then closes its session. It starts again if the session
+ * expires.
+ */
 function locker(...locks: readonly string[]): AnyStateMachine {
   const states = locks.flatMap((lock, index) => [
     [

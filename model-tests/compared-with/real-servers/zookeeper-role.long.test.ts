@@ -144,7 +144,8 @@ describe('The children of a ZooKeeper node', () => {
     });
 
   it('come in any order, each time', () => {
-    // The first request and its reply; 6 orders, each with the second request and its reply; 6 times 6 orders.
+    // The first request and its reply; 6 orders, each with the second request and its reply; 6
+    // times 6 orders.
     expect(checkSync(listing({})).distinctStates).toBe(2 + 6 * 2 + 6 * 6);
     expect(checkSync(listing({ shuffled: false })).distinctStates).toBe(2 + 2 + 1);
   });

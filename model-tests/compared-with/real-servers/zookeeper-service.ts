@@ -63,17 +63,23 @@ interface ClientSession {
   /** Undefined after the session has ended. */
   connection: ZooKeeperConnection | undefined;
   readonly id: bigint;
-  /** The missing nodes that the client watches. Like the Java client, it keeps them when it connects again. */
+  /**
+   * The missing nodes that the client watches. Like the Java client, it keeps them when it connects
+   * again.
+   */
   readonly existWatches: Set<string>;
-  /** The directories whose children the client watches. It restores these watches after `connect`. */
+  /**
+   * The directories whose children the client watches. It restores these watches after `connect`.
+   */
   readonly childWatches: Set<string>;
 }
 
 /**
- * Sessions with a real server that take the requests of the role `ensemble`, and answer in its messages. They work below a
- * node of their own, as clients with a chroot do.
+ * Sessions with a real server that take the requests of the role `ensemble`, and answer in its
+ * messages. They work below a node of their own, as clients with a chroot do.
  *
- * Sessions and transactions get the numbers of the model, which count from 1 and skip the writes that were refused.
+ * Sessions and transactions get the numbers of the model, which count from 1 and skip the writes
+ * that were refused.
  */
 export class ZooKeeperSessions {
   readonly #port: number;
@@ -105,14 +111,20 @@ export class ZooKeeperSessions {
     this.#zxids.push(zxid);
   }
 
-  /** Sends a request, and returns all messages that it causes, in the order in which each client gets them. */
+  /**
+   * Sends a request, and returns all messages that it causes, in the order in which each client
+   * gets them.
+   */
   async ask(to: string, request: api.Request): Promise<readonly EventData[]> {
     const answer = await this.#answer(to, request);
     if (answer !== undefined) this.#received.push({ ...answer, to });
     return this.#collect();
   }
 
-  /** Cuts a client off, and ends its session from another connection. The client notices when it connects again. */
+  /**
+   * Cuts a client off, and ends its session from another connection. The client notices when it
+   * connects again.
+   */
   async expire(number: number): Promise<readonly EventData[]> {
     const session = this.#sessions[number - 1]!;
     const { client, connection } = session;
@@ -139,7 +151,10 @@ export class ZooKeeperSessions {
     for (const { connection } of this.#sessions) await connection?.ask('close');
   }
 
-  /** The server sends a notification before any later reply, so one more request on each connection flushes them all. */
+  /**
+   * The server sends a notification before any later reply, so one more request on each connection
+   * flushes them all.
+   */
   async #collect(): Promise<readonly EventData[]> {
     const open = this.#sessions.flatMap(({ connection }) => connection ?? []);
     await Promise.all(open.map((one) => one.ask('exists', text(this.#root), bool(false))));
@@ -282,7 +297,10 @@ export class ZooKeeperSessions {
     return { type: 'dataSet', path, zxid, ...shown };
   }
 
-  /** Reads a stat: the transaction that set the data, and the fields that the option `versions` shows. */
+  /**
+   * Reads a stat: the transaction that set the data, and the fields that the option `versions`
+   * shows.
+   */
   #stat(body: Reader): { readonly zxid: number; readonly shown: api.NodeStat } {
     const czxid = this.#zxids.indexOf(body.long());
     const mzxid = this.#zxids.indexOf(body.long());

@@ -19,7 +19,10 @@ import {
 } from './zookeeper-connection.ts';
 import { openToAll, startZooKeeper, zooKeeperJar, ZooKeeperSessions } from './zookeeper-service.ts';
 
-/** A request without its session, or the expiry of a session. `choice` selects among the sessions so far. */
+/**
+ * A request without its session, or the expiry of a session. `choice` selects among the sessions so
+ * far.
+ */
 interface SessionStep {
   readonly choice: number;
   readonly request: EventData;
@@ -129,8 +132,8 @@ function modelStep(role: Ensemble, recovered: Partial<Tree>, event?: EventData) 
 }
 
 /**
- * The messages that the model allows for a step, as each client gets them. Without lag, the only freedom that it doesn't
- * explore is the order in which the end of a session deletes its nodes.
+ * The messages that the model allows for a step, as each client gets them. Without lag, the only
+ * freedom that it doesn't explore is the order in which the end of a session deletes its nodes.
  */
 function allowedMessages(role: Ensemble, tree: Tree, event: EventData, real: readonly EventData[]) {
   const isEnd = event.type === 'close' || event.type === 'expire';
@@ -162,7 +165,10 @@ function byClient(messages: readonly EventData[]): readonly EventData[] {
 
 const clients = ['client1', 'client2'];
 
-/** Takes the steps in the model and on the server, and returns the server's messages. Each session has its own client. */
+/**
+ * Takes the steps in the model and on the server, and returns the server's messages. Each session
+ * has its own client.
+ */
 async function compareSteps(
   role: Ensemble,
   real: ZooKeeperSessions,
@@ -170,7 +176,10 @@ async function compareSteps(
 ) {
   const seen: EventData[] = [];
   let { tree } = modelStep(role, {});
-  /** The last transaction before a client has connected again. A `setWatch` without its own `zxid` sends it. */
+  /**
+   * The last transaction before a client has connected again. A `setWatch` without its own `zxid`
+   * sends it.
+   */
   let zxid = 0;
   for (const { choice, request } of steps) {
     if (request.type === 'connect') ({ zxid } = tree);

@@ -1,7 +1,9 @@
 import type { Buchi, LtlFormula } from '#faultline/internal';
 import { after, type Lasso } from './lasso.ts';
 
-/** An automaton of any of the tools. An accepting run visits each accepting set infinitely often. */
+/**
+ * An automaton of any of the tools. An accepting run visits each accepting set infinitely often.
+ */
 export interface Automaton {
   readonly initial: readonly number[];
   /** By state. */

@@ -31,7 +31,8 @@ export function after({ letters, loopStart }: Lasso, position: number): number {
  * Whether a formula is true of a lasso, by the definition of each operator.
  *
  * A temporal operator is the least or the greatest solution of its own equation, such as
- * `p until q = q or (p and next (p until q))`. It is found by iteration over the finitely many positions.
+ * `p until q = q or (p and next (p until q))`. It is found by iteration over the finitely many
+ * positions.
  */
 export function isTrueOf(formula: TemporalFormula, lasso: Lasso): boolean {
   return valuesOf(formula, lasso)[0]!;

@@ -17,8 +17,9 @@ export function lbtAutomaton(formula: string): Automaton {
 }
 
 /**
- * Reads the format of lbt: the numbers of states and of accepting sets. Then, for each state: its number, whether it
- * is initial, its accepting sets, -1, its edges, each with a target and a guard, and -1.
+ * Reads the format of lbt: the numbers of states and of accepting sets. Then, for each state: its
+ * number, whether it is initial, its accepting sets, -1, its edges, each with a target and a guard,
+ * and -1.
  */
 export function parseLbt(text: string): Automaton {
   const words = text.split(/\s+/).filter(Boolean).reverse();

@@ -64,7 +64,10 @@ describe('The automaton of a well-known formula', () => {
   });
 });
 
-/** A formula without parentheses: operands, each with optional prefix operators, and binary operators between them. */
+/**
+ * A formula without parentheses: operands, each with optional prefix operators, and binary
+ * operators between them.
+ */
 const flatText = fc
   .array(
     fc.tuple(
@@ -111,7 +114,8 @@ describe('The comparison', () => {
     expect(wrongCount(right)).toBe(0);
   });
 
-  // A lasso of n states on which p0 is true and p1 is false has n possible loops: 1 + 2 + 3 in total.
+  // A lasso of n states on which p0 is true and p1 is false has n possible loops: 1 + 2 + 3 in
+  // total.
   it('catches an automaton that accepts a behavior in which p1 never becomes true', () => {
     expect(wrongCount({ ...right, accepting: right.accepting.map(() => true) })).toBe(6);
     expect(wrongCount(buchiOf(temporal(parseLtl('p0 W p1'))))).toBe(6);

@@ -5,8 +5,9 @@ import { explore, fewestFaults, nearestDeadlocks } from './search.ts';
 import type { Sketch } from './sketch.ts';
 
 /**
- * The differences between what `check` finds in a protocol and what the guide says: in what properties can see, in the
- * lengths of traces, in deadlocks and in liveness. Undefined if it has more than `statesMax` states.
+ * The differences between what `check` finds in a protocol and what the guide says: in what
+ * properties can see, in the lengths of traces, in deadlocks and in liveness. Undefined if it has
+ * more than `statesMax` states.
  */
 export function differencesIn(sketch: Sketch, statesMax: number): readonly string[] | undefined {
   const graph = explore(sketch, statesMax);

@@ -3,7 +3,8 @@ import { expect, it } from 'vitest';
 import { differencesIn } from './compare.ts';
 import { anySketch } from './sketch.ts';
 
-// For a longer run with larger models: `MINUTES=10 FAST_CHECK_SEED=$RANDOM npm run test:long -- written-rules`.
+// For a longer run with larger models:
+// `MINUTES=10 FAST_CHECK_SEED=$RANDOM npm run test:long -- written-rules`.
 const minutes = Number(process.env.MINUTES ?? 0);
 const [statesMax, runs] =
   minutes > 0

@@ -5,9 +5,9 @@ type Edge = { readonly from: string } & Steps[number];
 type Steps = NonNullable<ReturnType<Graph['get']>>['steps'];
 
 /**
- * Whether a behavior never reaches the goal of a sketch, under the fairness that docs/guide/properties.md describes: each
- * message that can be delivered from some point on is delivered, each timer that can fire and isn't started anew fires,
- * and time goes on.
+ * Whether a behavior never reaches the goal of a sketch, under the fairness that
+ * docs/guide/properties.md describes: each message that can be delivered from some point on is
+ * delivered, each timer that can fire and isn't started anew fires, and time goes on.
  */
 export function canMissGoal({ goal, timeouts }: Sketch, graph: Graph): boolean {
   const open = new Set<string>();
@@ -30,7 +30,10 @@ export function canMissGoal({ goal, timeouts }: Sketch, graph: Graph): boolean {
   return hasFairBehavior(graph, [...open], edges, timeouts === 'timed');
 }
 
-/** Whether a fair behavior stays in these states and takes only these steps. It may also end, and stay in one state. */
+/**
+ * Whether a fair behavior stays in these states and takes only these steps. It may also end, and
+ * stay in one state.
+ */
 function hasFairBehavior(
   graph: Graph,
   keys: readonly string[],

@@ -15,7 +15,10 @@ interface Input {
 /** One tick in the unit of the delays. */
 const tick = 10;
 
-/** The protocol of a sketch, as a user would write it. `saw` is called with all that a property can see in a state. */
+/**
+ * The protocol of a sketch, as a user would write it. `saw` is called with all that a property can
+ * see in a state.
+ */
 export function protocolOf(
   sketch: Sketch,
   saw: (observation: string) => void,

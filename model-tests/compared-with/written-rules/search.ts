@@ -29,7 +29,10 @@ export function observationOf({ processes, order }: Sketch, guide: Guide, state:
   return [seen.join(' '), sorted(messages, order), blocked.join(' ')].join(' | ');
 }
 
-/** Messages as text, in an order that doesn't matter; in a `fifo` network, the order in each queue does. */
+/**
+ * Messages as text, in an order that doesn't matter; in a `fifo` network, the order in each queue
+ * does.
+ */
 export function sorted(messages: readonly string[], order: Sketch['order']): string {
   const queue = (message: string) => message.slice(0, -1);
   return messages

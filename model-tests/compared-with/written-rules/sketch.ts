@@ -9,7 +9,10 @@ export type Action =
   /** Adds 1 to the counter, modulo 3. */
   | { readonly kind: 'count' };
 
-/** What a process does in one of its states. It stays there if `to` is undefined, and enters its own state again. */
+/**
+ * What a process does in one of its states. It stays there if `to` is undefined, and enters its own
+ * state again.
+ */
 export interface Rule {
   readonly in: number;
   readonly on: MessageType | 'go' | 'soon' | 'late';
@@ -164,7 +167,10 @@ const network = fc.constantFrom<Pick<Sketch, 'order' | 'delivery' | 'ignored'>>(
   { order: 'unordered', ignored: 'deferred' },
 );
 
-/** Small random protocols with random failures: one to three kinds at a time, as they meet in practice. */
+/**
+ * Small random protocols with random failures: one to three kinds at a time, as they meet in
+ * practice.
+ */
 export const anySketch: fc.Arbitrary<Sketch> = fc
   .record(
     {

@@ -9,9 +9,9 @@ import type {
 } from './sketch.ts';
 
 /**
- * The states and steps of a protocol, as docs/reference/faults.md describes them. This shares
- * no code with the engine and takes no shortcuts: read it next to the guide. If `check` finds something else, one of the
- * two is wrong.
+ * The states and steps of a protocol, as docs/reference/faults.md describes them. This shares no
+ * code with the engine and takes no shortcuts: read it next to the guide. If `check` finds
+ * something else, one of the two is wrong.
  */
 
 /** A running timer. A process lists them in the order in which they were started. */
@@ -20,7 +20,10 @@ interface Timer {
   readonly delay: number;
   /** Ticks until it fires. Those of overdue timers are negative: the lowest was due first. */
   readonly left: number;
-  /** With accurate timeouts: the awaited processes that have crashed or missed a message since it was started. */
+  /**
+   * With accurate timeouts: the awaited processes that have crashed or missed a message since it
+   * was started.
+   */
   readonly failed: readonly number[];
 }
 
@@ -80,7 +83,10 @@ export class Guide {
     this.#all = sketch.processes.map((_, process) => process);
   }
 
-  /** All processes start at the same moment. A crash may interrupt any first step, and clocks may already be off. */
+  /**
+   * All processes start at the same moment. A crash may interrupt any first step, and clocks may
+   * already be off.
+   */
   initial(): readonly State[] {
     const { drift } = this.#sketch;
     const offsets = (process: number) =>
@@ -134,7 +140,10 @@ export class Guide {
     ];
   }
 
-  /** Equal for equal states. Only in a `fifo` network does the order of messages matter, and only within a queue. */
+  /**
+   * Equal for equal states. Only in a `fifo` network does the order of messages matter, and only
+   * within a queue.
+   */
   keyOf(state: State): string {
     const texts = state.messages.map((message) => {
       const text = JSON.stringify(message);
@@ -221,7 +230,10 @@ export class Guide {
     return timer.left <= 0 && isFirst;
   }
 
-  /** "The timer fires only if none of them can answer any more, and no message from any of them is on its way." */
+  /**
+   * "The timer fires only if none of them can answer any more, and no message from any of them is
+   * on its way."
+   */
   #isAccurate(state: State, process: number, { name, failed }: Timer): boolean {
     if (name !== 'soon') return true;
     const awaited = this.#awaited(process);
@@ -313,7 +325,10 @@ export class Guide {
     return this.#act(fresh, process, opening, (after) => this.#enter(after, process, 0));
   }
 
-  /** What is left if a crash comes in the middle of a step, and last, the state after the whole step. */
+  /**
+   * What is left if a crash comes in the middle of a step, and last, the state after the whole
+   * step.
+   */
   #act(
     state: State,
     process: number,

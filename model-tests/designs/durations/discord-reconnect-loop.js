@@ -1,5 +1,5 @@
-// Report: https://github.com/PsycherosAI/Psycheros/issues/42
-// Bug: after one missed heartbeat ACK the bot reconnects, but keeps `acked = false`. Every new socket
+// Report: https://github.com/PsycherosAI/Psycheros/issues/42 Bug: after one missed heartbeat ACK
+// the bot reconnects, but keeps `acked = false`. Every new socket
 //   is closed at its first heartbeat timer, before it has sent a heartbeat.
 // Fix: reset the flag on HELLO.
 import { boolean, defineProtocol, reply, role, send } from 'faultline';

@@ -1,5 +1,5 @@
-// Report: https://github.com/delta-incubator/dynamodb-lock-rs/issues/3
-// Bug: the lock's TTL attribute isn't a Number of seconds since the epoch (here: the duration as text).
+// Report: https://github.com/delta-incubator/dynamodb-lock-rs/issues/3 Bug: the lock's TTL
+// attribute isn't a Number of seconds since the epoch (here: the duration as text).
 //   DynamoDB ignores such an attribute, so the item of a dead holder is never removed.
 //   The report is brief. In this model, the TTL is the only way to get rid of an abandoned lock.
 // Fix: store the deadline as a number of whole seconds since the epoch, rounded up.

@@ -1,4 +1,5 @@
-// Clients poll every 100 ms for a lease of 45 s. Each obstacle keeps zones from a proof, and ticks have too many states.
+// Clients poll every 100 ms for a lease of 45 s. Each obstacle keeps zones from a proof, and ticks
+// have too many states.
 import { choice, defineProtocol, integer, reply, role, send } from 'faultline';
 import { assign, createMachine, enqueueActions } from 'xstate';
 

@@ -1,5 +1,5 @@
-// Report: https://github.com/mike-marcacci/node-redlock/issues/296
-// Bug: acquire() counts the 1 s lock's expiration from before the first attempt. After some of its ten
+// Report: https://github.com/mike-marcacci/node-redlock/issues/296 Bug: acquire() counts the 1 s
+// lock's expiration from before the first attempt. After some of its ten
 //   200 ms retries, it returns a lock whose expiration is already in the past.
 // Fix: count from the start of the attempt that succeeded.
 import { boolean, defineProtocol, role, send } from 'faultline';

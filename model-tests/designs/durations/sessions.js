@@ -1,4 +1,5 @@
-// Leaders on etcd and ZooKeeper with real durations. Their revisions and transaction ids count up forever.
+// Leaders on etcd and ZooKeeper with real durations. Their revisions and transaction ids count up
+// forever.
 import { boolean, defineProtocol, integer, processIds, role, send } from 'faultline';
 import { assign, createMachine } from 'xstate';
 import { etcd } from 'faultline/specs/etcd';

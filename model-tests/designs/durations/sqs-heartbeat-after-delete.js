@@ -1,5 +1,6 @@
 // Report: https://github.com/bbc/sqs-consumer/issues/260 (analysis in pull request 848)
-// Bug: a heartbeat (ChangeMessageVisibility) is still in flight when the handler resolves. The delete
+// Bug: a heartbeat (ChangeMessageVisibility) is still in flight when the handler resolves. The
+// delete
 //   overtakes it, and SQS rejects the heartbeat's receipt handle.
 // Fix: stop the interval, and wait for the heartbeat in flight before deleting.
 import { boolean, defineProtocol, reply, role, send } from 'faultline';

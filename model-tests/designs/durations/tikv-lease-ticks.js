@@ -1,5 +1,6 @@
 // Report: https://github.com/tikv/tikv/issues/9728 (clock drift added, as discussed in issue 964)
-// Bug: the leader's read lease equals the election timeout, 5 Raft ticks of 2 s. But followers count
+// Bug: the leader's read lease equals the election timeout, 5 Raft ticks of 2 s. But followers
+// count
 //   ticks, and the first may come right after a heartbeat, so they can elect a leader after 8 s.
 // Fix: the lease is the election timeout minus one Raft tick, minus 500 ms for drift
 //   (two clocks, each of which can mismeasure an interval by 200 ms).

@@ -65,7 +65,9 @@ const receiver = setup({
   on: { frame: { actions: ['deliverIfNew', 'acknowledge'] } },
 });
 
-/** The alternating bit protocol, whose channels keep growing. It has the bug unless you set `fixed`. */
+/**
+ * The alternating bit protocol, whose channels keep growing. It has the bug unless you set `fixed`.
+ */
 export const abp = defineProtocol({
   id: 'abp',
   parameters: { fixed: boolean() },

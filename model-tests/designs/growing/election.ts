@@ -1,5 +1,7 @@
-// Two members compete to create a key in etcd under a lease. The loser waits for the key's deletion.
-// Bug: the key is deleted after the loser's read and before its watch starts, so the loser waits forever.
+// Two members compete to create a key in etcd under a lease. The loser waits for the key's
+// deletion.
+// Bug: the key is deleted after the loser's read and before its watch starts, so the loser waits
+// forever.
 // Fix: the watch starts at the revision that the read returned.
 // Report: tikv/pd#1317 on GitHub.
 import { boolean, defineProtocol, role, send, type Received, type Sent } from 'faultline';

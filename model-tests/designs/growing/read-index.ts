@@ -1,5 +1,6 @@
-// A Raft leader queues each read, and confirms its term with a heartbeat that carries the read's id.
-// An acknowledgment releases that read and all earlier reads. Readers may retry any number of times.
+// A Raft leader queues each read, and confirms its term with a heartbeat that carries the read's
+// id. An acknowledgment releases that read and all earlier reads. Readers may retry any number of
+// times.
 // Bug: a retry queues the same id again. A delayed acknowledgment then releases the reads ahead of
 // the retry, although a new leader has committed a write.
 // Fix: every attempt gets its own id.

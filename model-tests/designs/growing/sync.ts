@@ -1,6 +1,8 @@
 // A calendar marks an edited entry as dirty. Every minute, it uploads the entry if it is dirty.
-// Bug: the user edits during an upload. The uploader marks the entry as clean, so the edit stays local.
-// Fix: the uploader marks the entry as clean only if it still has the revision from before the upload.
+// Bug: the user edits during an upload. The uploader marks the entry as clean, so the edit stays
+// local.
+// Fix: the uploader marks the entry as clean only if it still has the revision from before the
+// upload.
 // Report: issue 92 of the chroncal project, fixed by #160.
 import { boolean, defineProtocol, role, send, type Received, type Sent } from 'faultline';
 import { table, type TableRequest, type TableResponse } from 'faultline/specs/table';

@@ -1,11 +1,11 @@
-// Kafka replicates one partition. A controller elects a leader for each epoch. Followers fetch records
-// on a timer, so any number of fetches can be in flight. A record is committed once it lies below the
-// high watermark. After an election, each follower truncates its log by the rule `truncate`.
-// Bug (`watermark`, before KIP-101): the follower truncates to its own high watermark, which lags
-// behind the leader's. A committed record is lost.
-// Bug (`epoch`, KIP-101): the follower asks the leader once where the follower's last epoch ends. If
-// the leader doesn't know that epoch, the logs diverge (KAFKA-6361).
-// Fix (`negotiate`, KIP-279): the follower asks again until both brokers know the epoch.
+// Kafka replicates one partition. A controller elects a leader for each epoch. Followers fetch
+// records on a timer, so any number of fetches can be in flight. A record is committed once it lies
+// below the high watermark. After an election, each follower truncates its log by the rule
+// `truncate`. Bug (`watermark`, before KIP-101): the follower truncates to its own high watermark,
+// which lags behind the leader's. A committed record is lost. Bug (`epoch`, KIP-101): the follower
+// asks the leader once where the follower's last epoch ends. If the leader doesn't know that epoch,
+// the logs diverge (KAFKA-6361). Fix (`negotiate`, KIP-279): the follower asks again until both
+// brokers know the epoch.
 import { broadcast, choice, defineProtocol, integer, reply, role, send } from 'faultline';
 import type { Received, Sent } from 'faultline';
 import { assign, setup } from 'xstate';

@@ -97,7 +97,10 @@ function withEntry({ snapshot, log }: Disk, { previous, entry }: Append): string
   return isInLog || snapshot.length + log.length >= ENTRIES.length ? log : [...log, entry];
 }
 
-/** Raft's replication to a follower that compacts its log. The model has the bug unless you set `fixed`. */
+/**
+ * Raft's replication to a follower that compacts its log. The model has the bug unless you set
+ * `fixed`.
+ */
 export const raftCompactedAppend = defineProtocol({
   id: 'raft-compacted-append',
   parameters: { fixed: boolean({ default: false }) },

@@ -1,6 +1,6 @@
 // Raft's elections and log replication, with one entry per term. At any time, a leader may send a
-// follower its missing entries or an empty heartbeat. The network is a set of messages, so the model
-// is finite, but almost any subset of the messages can be in flight.
+// follower its missing entries or an empty heartbeat. The network is a set of messages, so the
+// model is finite, but almost any subset of the messages can be in flight.
 // Bug: a follower raises its commit index up to the end of its own log. After a heartbeat, that log
 // can still end with an entry of an old leader, and the follower commits the wrong entry.
 // Fix: the follower commits only up to the last entry that the request has matched (Ongaro and

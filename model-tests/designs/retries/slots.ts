@@ -1,8 +1,9 @@
 // One hash slot moves from `node1` to `node2` in a Redis cluster. The nodes ping each other at any
 // time. A ping has the sender's epoch, and says whether the sender claims the slot. The claim with
 // the higher epoch wins, and a node answers an outdated claim with an `update`.
-// Bug: the old owner later raises its epoch for another slot. A third node credits that epoch to the
-// old owner's claim, and its `update` takes the slot from the new owner. No node serves the slot.
+// Bug: the old owner later raises its epoch for another slot. A third node credits that epoch to
+// the old owner's claim, and its `update` takes the slot from the new owner. No node serves the
+// slot.
 // Fix: a node notes that the owner has stopped claiming the slot, and then accepts any other claim.
 // Based on: https://github.com/redis/redis/pull/12344
 import { boolean, defineProtocol, integer, processIds, reply, role, send, weak } from 'faultline';

@@ -1,11 +1,13 @@
-// A scheduler takes a backup every night. It keeps the newest `limit` backups, and all of the last week.
+// A scheduler takes a backup every night. It keeps the newest `limit` backups, and all of the last
+// week.
 //
-// Bug: failed backups count among the newest. A long series of failures pushes out the last good backup.
-// Fix: retention never deletes the newest completed backup.
-// Run (limit = backups kept = 20): the first backup completes. The agent's disk fills up, and the next 20
-// backups fail (a wait, the timer, the request and the answer for each). Retention then deletes the only
-// completed backup. About 4 * limit + 5 steps, and 21 days. With a limit under 7, it takes 7 or 8 failures,
-// until the good backup is over a week old. A lost message also makes a backup fail, but the bug needs none.
+// Bug: failed backups count among the newest. A long series of failures pushes out the last good
+// backup.
+// Fix: retention never deletes the newest completed backup. Run (limit = backups kept = 20): the
+// first backup completes. The agent's disk fills up, and the next 20 backups fail (a wait, the
+// timer, the request and the answer for each). Retention then deletes the only completed backup.
+// About 4 * limit + 5 steps, and 21 days. With a limit under 7, it takes 7 or 8 failures, until the
+// good backup is over a week old. A lost message also makes a backup fail, but the bug needs none.
 import { boolean, defineProtocol, integer, role, send } from 'faultline';
 import { assign, emit, setup } from 'xstate';
 
@@ -14,7 +16,8 @@ const BACKUP_INTERVAL = 24 * HOUR;
 const BACKUP_TIMEOUT = 2 * HOUR;
 const MIN_AGE = 7 * 24 * HOUR;
 
-// Adds the current backup to the catalog, which has the newest first, and applies the retention policy.
+// Adds the current backup to the catalog, which has the newest first, and applies the retention
+// policy.
 function finish(context, status, now) {
   const all = [{ id: context.current, finishedAt: now, status }, ...context.catalog];
   const newestGood = all.findIndex((backup) => backup.status === 'completed');

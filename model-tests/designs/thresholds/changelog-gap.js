@@ -1,12 +1,13 @@
-// A primary pushes each write to a replica, and keeps the newest `limit` changes in a backlog. A replica that
-// sees a gap in the revisions asks for everything after its own revision.
+// A primary pushes each write to a replica, and keeps the newest `limit` changes in a backlog. A
+// replica that sees a gap in the revisions asks for everything after its own revision.
 //
-// Bug: the primary answers from the backlog without checking that it reaches back far enough. The replica
-// skips the trimmed change, and reports that it is up to date with a stale value.
-// Fix: send a full snapshot if the backlog starts after the requested revision.
-// Run (limit = backlog size = 100): the push of revision 1, a write to `config`, is lost. 100 writes to `counter`
-// follow before the replica's catch-up request arrives. The replica applies revisions 2..101, and never learns
-// `config`. About limit + 5 steps. The network is fifo, so the bug needs the lost message.
+// Bug: the primary answers from the backlog without checking that it reaches back far enough. The
+// replica skips the trimmed change, and reports that it is up to date with a stale value.
+// Fix: send a full snapshot if the backlog starts after the requested revision. Run (limit =
+// backlog size = 100): the push of revision 1, a write to `config`, is lost. 100 writes to
+// `counter` follow before the replica's catch-up request arrives. The replica applies revisions
+// 2..101, and never learns `config`. About limit + 5 steps. The network is fifo, so the bug needs
+// the lost message.
 import { boolean, defineProtocol, integer, reply, role, send } from 'faultline';
 import { assign, setup } from 'xstate';
 

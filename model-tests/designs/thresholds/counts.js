@@ -9,7 +9,10 @@ const withInput =
   (data) =>
   ({ input: { recovered, ...input } }) => ({ ...input, ...data, ...recovered });
 
-/** After its last retry, a client reuses the request's id, and so accepts the answer to the abandoned request. */
+/**
+ * After its last retry, a client reuses the request's id, and so accepts the answer to the
+ * abandoned request.
+ */
 export const giveUp = defineProtocol({
   id: 'give-up',
   parameters: { fixed, retries: count(25) },
@@ -67,7 +70,10 @@ export const giveUp = defineProtocol({
   }),
 });
 
-/** A store compacts its log into a snapshot that a crash erases. One client writes two values, and several clients copy the same entries. */
+/**
+ * A store compacts its log into a snapshot that a crash erases. One client writes two values, and
+ * several clients copy the same entries.
+ */
 export const snapshot = defineProtocol({
   id: 'snapshot',
   parameters: { fixed, every: count(20), clients: count(1) },
@@ -161,7 +167,9 @@ const relay = createMachine(
   { actors: { publish: fromPromise(async () => null) } },
 );
 
-/** A row of an outbox holds back the later rows with its key, but no longer during its last attempt. */
+/**
+ * A row of an outbox holds back the later rows with its key, but no longer during its last attempt.
+ */
 export const outbox = defineProtocol({
   id: 'outbox',
   parameters: { fixed, keys: integer({ min: 1, max: 2, default: 2 }), attempts: count(12) },

@@ -1,6 +1,6 @@
-// Bug: a sender with no credit waits for a window update, and never probes. Run: threshold frames are
-// sent and acknowledged while the application reads nothing. It then drains the buffer, and the window
-// update is lost. Both sides wait forever. Fix: a persist timer probes a closed window.
+// Bug: a sender with no credit waits for a window update, and never probes. Run: threshold frames
+// are sent and acknowledged while the application reads nothing. It then drains the buffer, and the
+// window update is lost. Both sides wait forever. Fix: a persist timer probes a closed window.
 import { boolean, defineProtocol, integer, reply, role, send } from 'faultline';
 import { assign, createMachine } from 'xstate';
 

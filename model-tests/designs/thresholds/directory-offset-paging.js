@@ -1,11 +1,12 @@
-// A provisioning job lists a directory page by page, and deactivates every account that it didn't see.
+// A provisioning job lists a directory page by page, and deactivates every account that it didn't
+// see.
 //
-// Bug: it pages by offset. If a user on an earlier page is removed during the listing, all later users
-// move up by one. One of them is on no page, and is deactivated although still employed.
-// Fix: page by key ("ids after the last one that I saw").
-// Run (limit = page size = 100): hire 101 users. A first sync imports them (5 steps). The second sync reads
-// users 1..100. User 1 is offboarded. The page at offset 100 is now empty, so user 101 is deactivated.
-// About limit + 12 steps.
+// Bug: it pages by offset. If a user on an earlier page is removed during the listing, all later
+// users move up by one. One of them is on no page, and is deactivated although still employed.
+// Fix: page by key ("ids after the last one that I saw"). Run (limit = page size = 100): hire 101
+// users. A first sync imports them (5 steps). The second sync reads users 1..100. User 1 is
+// offboarded. The page at offset 100 is now empty, so user 101 is deactivated. About limit + 12
+// steps.
 import { boolean, defineProtocol, integer, role, send } from 'faultline';
 import { assign, emit, setup } from 'xstate';
 

@@ -220,7 +220,10 @@ const server = createMachine({
   },
 });
 
-/** A leader commits an entry of an earlier term because a majority has it. This takes four elections. */
+/**
+ * A leader commits an entry of an earlier term because a majority has it. This takes four
+ * elections.
+ */
 export const oldTerm = defineProtocol({
   id: 'old-term',
   parameters,

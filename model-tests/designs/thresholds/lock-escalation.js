@@ -1,6 +1,7 @@
-// Bug (livelock): a transaction of threshold rows or more locks both shards, its home shard first, and backs
-// off on a conflict. Run: both writers stage threshold rows and commit. In every round, each gets its home
-// shard, is refused the other, and releases. One lucky round would end it. Fix: one global lock order.
+// Bug (livelock): a transaction of threshold rows or more locks both shards, its home shard first,
+// and backs off on a conflict. Run: both writers stage threshold rows and commit. In every round,
+// each gets its home shard, is refused the other, and releases. One lucky round would end it. Fix:
+// one global lock order.
 import { boolean, defineProtocol, integer, reply, role, send } from 'faultline';
 import { assign, createMachine } from 'xstate';
 

@@ -1,6 +1,7 @@
-// Bug (livelock): the shipper puts its whole backlog in one batch, and retries a rejected batch unchanged.
-// Run: more than threshold lines are logged between two flushes. The collector rejects the batch as too
-// large, and the shipper resends it forever. Fix: halve a rejected batch.
+// Bug (livelock): the shipper puts its whole backlog in one batch, and retries a rejected batch
+// unchanged.
+// Run: more than threshold lines are logged between two flushes. The collector rejects the batch as
+// too large, and the shipper resends it forever. Fix: halve a rejected batch.
 import { boolean, defineProtocol, integer, reply, role, send } from 'faultline';
 import { assign, createMachine } from 'xstate';
 

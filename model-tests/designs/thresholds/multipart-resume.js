@@ -1,6 +1,8 @@
-// Bug: after a restart, the uploader rebuilds its manifest from only the first page of the part listing.
-// Run: more than threshold parts of one backup are stored, the uploader crashes and resumes, and the source
-// ends. The backup is published with parts missing. Fix: follow the listing to its last page.
+// Bug: after a restart, the uploader rebuilds its manifest from only the first page of the part
+// listing.
+// Run: more than threshold parts of one backup are stored, the uploader crashes and resumes, and
+// the source ends. The backup is published with parts missing. Fix: follow the listing to its last
+// page.
 import { boolean, defineProtocol, integer, reply, role, send } from 'faultline';
 import { assign, createMachine, fromPromise } from 'xstate';
 

@@ -1,6 +1,8 @@
-// Bug: when its retries run out, the saga refunds the order, even if the last attempt only timed out.
-// Run: threshold attempts for one order are refused as out of stock, or time out. The warehouse restocks
-// and ships on an unanswered attempt, and the saga refunds. Fix: cancel at the warehouse before refunding.
+// Bug: when its retries run out, the saga refunds the order, even if the last attempt only timed
+// out.
+// Run: threshold attempts for one order are refused as out of stock, or time out. The warehouse
+// restocks and ships on an unanswered attempt, and the saga refunds. Fix: cancel at the warehouse
+// before refunding.
 import { boolean, defineProtocol, integer, reply, role, send } from 'faultline';
 import { assign, createMachine } from 'xstate';
 

@@ -1,5 +1,5 @@
-// Bug: the gateway remembers only the last `threshold` payment keys. Run: a charge is duplicated, the
-// copy lingers while threshold later payments complete, then arrives and is charged again.
+// Bug: the gateway remembers only the last `threshold` payment keys. Run: a charge is duplicated,
+// the copy lingers while threshold later payments complete, then arrives and is charged again.
 // Fix: keep the highest evicted id of each till, and refuse ids up to it.
 import { boolean, defineProtocol, integer, monitor, observer, reply, role, send } from 'faultline';
 import { assign, createMachine, emit } from 'xstate';

@@ -1,12 +1,13 @@
-// A stream has numbered frames, cumulative acknowledgements, and a timer that resends the oldest open frame.
-// The receiver holds up to `limit` frames that arrive behind a gap.
+// A stream has numbered frames, cumulative acknowledgements, and a timer that resends the oldest
+// open frame. The receiver holds up to `limit` frames that arrive behind a gap.
 //
-// Bug: with a full buffer, the receiver discards every frame, including the one that would close the gap and
-// empty the buffer.
-// Fix: always accept the next expected frame, which needs no room in the buffer.
-// Run (limit = frames held = 50): the application writes 51 frames and calls flush. Frame 1 is lost. Frames 2..51
-// fill the buffer, and their 50 acknowledgements still ask for frame 1. About 3 * limit + 3 steps, and then a
-// cycle of 3 steps: the sender resends frame 1, the receiver discards it, and asks for frame 1 again.
+// Bug: with a full buffer, the receiver discards every frame, including the one that would close
+// the gap and empty the buffer.
+// Fix: always accept the next expected frame, which needs no room in the buffer. Run (limit =
+// frames held = 50): the application writes 51 frames and calls flush. Frame 1 is lost. Frames
+// 2..51 fill the buffer, and their 50 acknowledgements still ask for frame 1. About 3 * limit + 3
+// steps, and then a cycle of 3 steps: the sender resends frame 1, the receiver discards it, and
+// asks for frame 1 again.
 import { boolean, defineProtocol, integer, role, send } from 'faultline';
 import { assign, setup } from 'xstate';
 

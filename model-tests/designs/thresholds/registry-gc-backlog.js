@@ -1,12 +1,12 @@
-// An image registry collects garbage every 10 minutes. It deletes layers that have been unused for an hour,
-// at most `limit` in a pass, and carries the other candidates over to the next pass.
+// An image registry collects garbage every 10 minutes. It deletes layers that have been unused for
+// an hour, at most `limit` in a pass, and carries the other candidates over to the next pass.
 //
-// Bug: candidates that were carried over aren't checked again. Meanwhile, a push can find that such a layer
-// already exists, skip the upload, and refer to it.
-// Fix: check each candidate again in the pass that deletes it.
-// Run (limit = deletions per pass = 100): push 101 images and untag them all. After an hour, the sixth pass
-// deletes 100 layers and carries over layer 101. Image 101 is pushed again. The next pass deletes its layer.
-// About 2 * limit + 17 steps, counting each wait as one, and 70 minutes.
+// Bug: candidates that were carried over aren't checked again. Meanwhile, a push can find that such
+// a layer already exists, skip the upload, and refer to it.
+// Fix: check each candidate again in the pass that deletes it. Run (limit = deletions per pass =
+// 100): push 101 images and untag them all. After an hour, the sixth pass deletes 100 layers and
+// carries over layer 101. Image 101 is pushed again. The next pass deletes its layer. About 2 *
+// limit + 17 steps, counting each wait as one, and 70 minutes.
 import { boolean, defineProtocol, integer, role } from 'faultline';
 import { assign, setup } from 'xstate';
 

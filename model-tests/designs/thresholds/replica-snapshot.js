@@ -1,6 +1,7 @@
-// Bug: a replica installs any snapshot, even one older than its state. Run: the primary gets more than
-// threshold writes ahead, and answers a fetch with a snapshot, which is slow. After one more write, the
-// next fetch is answered first. The old snapshot then rolls the replica back. Fix: ignore old snapshots.
+// Bug: a replica installs any snapshot, even one older than its state. Run: the primary gets more
+// than threshold writes ahead, and answers a fetch with a snapshot, which is slow. After one more
+// write, the next fetch is answered first. The old snapshot then rolls the replica back. Fix:
+// ignore old snapshots.
 import { boolean, defineProtocol, integer, reply, role, send } from 'faultline';
 import { assign, createMachine } from 'xstate';
 

@@ -1,11 +1,13 @@
-// Signed session tokens are valid for 15 minutes. A gateway keeps the signed-out ones in a capped denylist.
+// Signed session tokens are valid for 15 minutes. A gateway keeps the signed-out ones in a capped
+// denylist.
 //
-// Bug: a full list evicts its oldest entry even if that token hasn't expired, so the token works again.
-// Fix: remember the latest expiry among the evicted tokens, and refuse every token that expires no later.
-// (Some other users then have to sign in again.)
-// Run (limit = size of the list = 50): within 15 minutes, 51 users sign in and sign out, and the gateway
-// handles the 51 revocations, the last of which evicts token 1. The sign-out of token 1 is confirmed. A tab
-// that was left open sends a request with token 1, and the gateway serves it. About 3 * limit + 6 steps.
+// Bug: a full list evicts its oldest entry even if that token hasn't expired, so the token works
+// again.
+// Fix: remember the latest expiry among the evicted tokens, and refuse every token that expires no
+// later. (Some other users then have to sign in again.) Run (limit = size of the list = 50): within
+// 15 minutes, 51 users sign in and sign out, and the gateway handles the 51 revocations, the last
+// of which evicts token 1. The sign-out of token 1 is confirmed. A tab that was left open sends a
+// request with token 1, and the gateway serves it. About 3 * limit + 6 steps.
 import { boolean, defineProtocol, integer, role } from 'faultline';
 import { assign, emit, setup } from 'xstate';
 

@@ -1,5 +1,5 @@
-// Bug: the biller reads the usage counter, and then deletes it. Run: threshold calls are metered, the
-// biller reads the counter, one more INCR lands before the DEL, and that call is never billed.
+// Bug: the biller reads the usage counter, and then deletes it. Run: threshold calls are metered,
+// the biller reads the counter, one more INCR lands before the DEL, and that call is never billed.
 // Fix: subtract the amount that was read.
 import { boolean, defineProtocol, integer, role, send } from 'faultline';
 import { assign, createMachine } from 'xstate';

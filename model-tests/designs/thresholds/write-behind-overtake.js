@@ -1,12 +1,13 @@
-// A cache holds shopping carts, and writes the changed ones to a database in batches. The periodic flush
-// waits for the previous batch. When `limit` carts are dirty, the cache flushes at once.
+// A cache holds shopping carts, and writes the changed ones to a database in batches. The periodic
+// flush waits for the previous batch. When `limit` carts are dirty, the cache flushes at once.
 //
-// Bug: that forced flush doesn't wait, so it can overtake a slow batch. The slow batch then overwrites a
-// newer cart, and the cache believes that everything is saved.
-// Fix: the database accepts a row only if its revision is higher than the stored one.
-// Run (limit = dirty carts = 250): create cart 1. The timer sends batch A. Edit cart 1, and create 249 more
-// carts, which sends batch B. The database applies B, then A. Both acknowledgements arrive. The cache is clean,
-// but the database has revision 1 of cart 1 instead of revision 2. About limit + 6 steps.
+// Bug: that forced flush doesn't wait, so it can overtake a slow batch. The slow batch then
+// overwrites a newer cart, and the cache believes that everything is saved.
+// Fix: the database accepts a row only if its revision is higher than the stored one. Run (limit =
+// dirty carts = 250): create cart 1. The timer sends batch A. Edit cart 1, and create 249 more
+// carts, which sends batch B. The database applies B, then A. Both acknowledgements arrive. The
+// cache is clean, but the database has revision 1 of cart 1 instead of revision 2. About limit + 6
+// steps.
 import { boolean, defineProtocol, integer, role, send } from 'faultline';
 import { assign, emit, setup } from 'xstate';
 

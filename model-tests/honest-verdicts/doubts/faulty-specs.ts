@@ -1,7 +1,10 @@
 /** A spec as the text of its files. The first one exports it as `protocol`. */
 export interface WrittenSpec {
   readonly files: Readonly<Record<string, string>>;
-  /** What the command must say. Undefined if it may have no doubt. A text that begins with an error code rejects the spec, or with FL310 leaves it unknown. */
+  /**
+   * What the command must say. Undefined if it may have no doubt. A text that begins with an error
+   * code rejects the spec, or with FL310 leaves it unknown.
+   */
   readonly says?: string;
   /** What `expectHolds` says instead. */
   readonly librarySays?: string;
@@ -221,7 +224,10 @@ function randomInput(declaration: string, others: WrittenSpec['files'] = {}): Wr
   };
 }
 
-/** Charts that use something outside their context. Repeating some steps shows no effect of most writes. */
+/**
+ * Charts that use something outside their context. Repeating some steps shows no effect of most
+ * writes.
+ */
 export const outerSpecs: Readonly<Record<string, WrittenSpec>> = {
   'counts in its module': job(counter, 'outer variable used', refusesUsed),
   'counts in an imported module': job(
@@ -338,7 +344,9 @@ export const stimuliSpecs: Readonly<Record<string, WrittenSpec>> = {
   ),
 };
 
-/** Two clients that may both work, with one property. `working` adds to the state in which they do. */
+/**
+ * Two clients that may both work, with one property. `working` adds to the state in which they do.
+ */
 function shift(
   property: string,
   says: string | undefined,

@@ -107,7 +107,10 @@ export async function expectDoubtOfCommand(project: Project, { says }: WrittenSp
   return { command, told };
 }
 
-/** Sends a spec through `check`, `--json`, `expectHolds`, `walk`, `docs` and, if a browser can see its fault, the lab. */
+/**
+ * Sends a spec through `check`, `--json`, `expectHolds`, `walk`, `docs` and, if a browser can see
+ * its fault, the lab.
+ */
 export async function expectSameDoubts(spec: WrittenSpec, isSeenInLab: boolean) {
   const { says, librarySays = says, needsAllStates = false } = spec;
   const isRejected = isError(says);

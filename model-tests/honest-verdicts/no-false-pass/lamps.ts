@@ -3,7 +3,8 @@ import { written } from './row.ts';
 /**
  * Writes a protocol with a lamp that can be switched on and off, and returns its path.
  *
- * @param fields - More fields of `defineProtocol`, which may replace `roles`. They can use `isOff`, a test of a view.
+ * @param fields - More fields of `defineProtocol`, which may replace `roles`. They can use `isOff`,
+ *   a test of a view.
  */
 export function lampSpec(name: string, fields = ''): string {
   const code = `

@@ -5,7 +5,9 @@ import { top } from '../../interfaces/cli/support/built.ts';
 import { faultline } from '../../interfaces/cli/support/faultline.ts';
 import { warmFaultline } from '../../interfaces/cli/support/warm.ts';
 
-/** How a row ends: with the exit code of a command, as a test does, or with an answer of the lab. */
+/**
+ * How a row ends: with the exit code of a command, as a test does, or with an answer of the lab.
+ */
 export type Ending = number | null | 'passes' | 'fails' | 'answers';
 
 /** The tests of rows of the tables in cases.md, by their first cell and their second. */

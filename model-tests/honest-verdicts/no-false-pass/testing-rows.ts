@@ -273,7 +273,10 @@ export const testingRows: Rows = {
   },
 };
 
-/** Runs a function with a global plugin of fast-check. Such a plugin can't be uninstalled, so it is then switched off. */
+/**
+ * Runs a function with a global plugin of fast-check. Such a plugin can't be uninstalled, so it is
+ * then switched off.
+ */
 async function withPlugin<Value>(
   plugin: fc.Plugin<unknown>,
   work: () => Promise<Value>,

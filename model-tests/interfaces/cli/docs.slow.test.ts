@@ -273,7 +273,8 @@ describe('faultline docs', () => {
     const folders = await faultline(['docs', spec, '--out', join(spec, 'out')]);
     expect(folders.code).toBe(2);
     expect(folders.stderr).toContain('[FL604]');
-    // Not even root can create a folder in /proc. An attempt to create its parents first would never end.
+    // Not even root can create a folder in /proc. An attempt to create its parents first would
+    // never end.
     const inProc = await faultline(['docs', spec, '--out', '/proc/out/pages']);
     expect([inProc.code, inProc.stderr]).toEqual([2, expect.stringContaining('[FL604]')]);
     expect((await faultline(['docs'])).stderr).toContain('"docs" needs a <spec…>.');
@@ -348,7 +349,8 @@ it('documents Raft, and finds the pages up to date the second time', async () =>
   // This size uses neither pre-votes nor fsync, so the chart doesn't have them.
   expect(text).toMatch(/^\| `requestVote` \|/m);
   expect(text).not.toMatch(/^\| `(preVote|fsync)` \|/m);
-  // Printed for information: the targets are 20 s and 2 s, but the test must not fail on a busy machine.
+  // Printed for information: the targets are 20 s and 2 s, but the test must not fail on a busy
+  // machine.
   console.log(`faultline docs raft --size tiny: ${seconds.join(' s, then ')} s`);
 });
 

@@ -9,7 +9,10 @@ import { faultline, program } from './support/faultline.ts';
 
 const endless = ['check', 'model-tests/sample-specs/endless.ts'];
 
-/** Presses Ctrl-C, or sends another signal, once for each of these words as soon as it appears on stderr. */
+/**
+ * Presses Ctrl-C, or sends another signal, once for each of these words as soon as it appears on
+ * stderr.
+ */
 function pressWhen(words: readonly string[], signal: NodeJS.Signals = 'SIGINT') {
   const awaited = [...words];
   return (stderr: string, child: { kill: (signal: NodeJS.Signals) => boolean }) => {

@@ -13,7 +13,9 @@ import { defineProtocol, role } from 'faultline';
 const attempt = (call) => { try { call(); } catch {} };
 `;
 
-/** No stub sees these calls: a class is reached through its instance, or the function has no stub. */
+/**
+ * No stub sees these calls: a class is reached through its instance, or the function has no stub.
+ */
 const unstubbed = [
   "attempt(() => new (new DatabaseSync(':memory:').constructor)('docs/app.db').exec('DELETE FROM orders'));",
   "attempt(() => v8.writeHeapSnapshot('docs/notes.md'));",

@@ -21,8 +21,8 @@ const folder = mkdtempSync(join(tmpdir(), 'faultline-workers-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 /**
- * Counters that report to a judge. The command's own process is slow until a worker has finished a job, so the workers take part
- * however fast the machine is.
+ * Counters that report to a judge. The command's own process is slow until a worker has finished a
+ * job, so the workers take part however fast the machine is.
  */
 function writeSpec(name: string, { top = '', step = '', limit = '2' } = {}): string {
   mkdirSync(join(folder, name, '..'), { recursive: true });
@@ -68,7 +68,9 @@ export default defineProtocol({
 
 const jobsReporter = pathToFileURL(join(repositoryRoot, '.scripts/bench/report-jobs.js')).href;
 
-/** Runs a command, and returns its output without times, and how many jobs its workers have done. */
+/**
+ * Runs a command, and returns its output without times, and how many jobs its workers have done.
+ */
 async function outcomeOf(line: string, workers: number, dawdleMs = 250) {
   const jobsFile = join(mkdtempSync(join(folder, '.jobs-')), 'jobs');
   writeFileSync(jobsFile, '');

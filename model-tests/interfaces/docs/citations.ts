@@ -1,8 +1,8 @@
 import { isCode, isTest, type SourceText } from '../../support/source-text.ts';
 
 /**
- * The citations in the code: a surname with its year, such as `Gray 1978`, and the names of specifications, such as
- * `TwoPhase.tla`.
+ * The citations in the code: a surname with its year, such as `Gray 1978`, and the names of
+ * specifications, such as `TwoPhase.tla`.
  */
 export function citationsIn(files: readonly SourceText[]): readonly string[] {
   const texts = files

@@ -37,7 +37,10 @@ import type { Step } from '../../../src/traces/simulation/step.ts';
 import { ModelStepper } from '../../../src/traces/simulation/stepper.ts';
 import { toldRun } from '../../../src/traces/simulation/told-run.ts';
 
-/** A lesson, and the state in which the solution of one of its stages ends, or other steps from its start. */
+/**
+ * A lesson, and the state in which the solution of one of its stages ends, or other steps from its
+ * start.
+ */
 function solved(id: string, stage: number, own?: readonly string[]) {
   const { protocol, lesson } = everyLesson.find((one) => one.lesson.id === id)!;
   const { model, steps } = stageStart(lesson, stage);

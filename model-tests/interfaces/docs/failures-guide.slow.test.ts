@@ -12,7 +12,9 @@ const commands = codeBlocksIn(guide).flatMap(({ language, text }) =>
   language === 'sh' ? text.trim().split('\n') : [],
 );
 
-/** Three honest replicas vote on a liar's proposal. The lies are stimuli, as the guide recommends. */
+/**
+ * Three honest replicas vote on a liar's proposal. The lies are stimuli, as the guide recommends.
+ */
 const votingSpec = `import { broadcast, defineProtocol, integer, processIds, role } from 'faultline';
 import type { Received, Sent } from 'faultline';
 import { assign, setup } from 'xstate';

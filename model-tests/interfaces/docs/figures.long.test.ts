@@ -6,7 +6,10 @@ import { warmFaultline } from '../cli/support/warm.ts';
 
 const docs = fileURLToPath(new URL('../../../docs', import.meta.url));
 
-/** The interactive figures of the pages: the link that each opens, and the picture that it shows before. */
+/**
+ * The interactive figures of the pages: the link that each opens, and the picture that it shows
+ * before.
+ */
 const figures = ['.', 'how-it-works', 'guide', 'learn'].flatMap((folder) =>
   readdirSync(join(docs, folder))
     .filter((name) => name.endsWith('.md'))

@@ -17,7 +17,10 @@ const hasJq = spawnSync('jq', ['--version']).status === 0;
 
 type Json = Readonly<Record<string, unknown>>;
 
-/** The fields that users' scripts can rely on. Removing or renaming one needs a new version of the format. */
+/**
+ * The fields that users' scripts can rely on. Removing or renaming one needs a new version of the
+ * format.
+ */
 const recorded = {
   'check --json': `schemaVersion protocol spec size mutation parameters network faults time
     verdict properties notAsked notes differs ending distinctStates generatedStates
@@ -55,7 +58,9 @@ const recorded = {
   'list --json': 'id title source sizes sizeDescriptions parameters properties mutations',
 };
 
-/** The fields that a section of the generated reference describes, or shares with another section. */
+/**
+ * The fields that a section of the generated reference describes, or shares with another section.
+ */
 function namesUnder(title: string): readonly string[] {
   const [, after = ''] = readPage('docs/reference/json.md').split(`\n### \`${title}\`\n`);
   const lines = after.split('\n#', 1)[0]!.match(/^(?:- `\w+|As in .*)/gm) ?? [];

@@ -12,7 +12,9 @@ import { everySpec } from '../../support/every-spec.ts';
 import { codeBlocksIn } from '../../support/code-blocks.ts';
 import { readPage } from '../../support/page-files.ts';
 
-/** The last step of the run that an address of the lab plays: a saved one, or a stage of a lesson. */
+/**
+ * The last step of the run that an address of the lab plays: a saved one, or a stage of a lesson.
+ */
 function endOf(address: string): Step {
   const link = linkIn(address)!;
   const protocol = everySpec.find(({ id }) => id === link.settings.spec)!;

@@ -45,7 +45,10 @@ async function listPackedFiles(): Promise<readonly string[]> {
   return files.map(({ path }) => path);
 }
 
-/** The links of a page that lead to no file of the list, or to no heading of it. Links to other hosts aren't followed. */
+/**
+ * The links of a page that lead to no file of the list, or to no heading of it. Links to other
+ * hosts aren't followed.
+ */
 function findDeadLinks(
   page: string,
   files: readonly string[],

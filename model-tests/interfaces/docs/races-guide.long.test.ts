@@ -13,7 +13,9 @@ const skill = readPage('docs/skills/find-races/SKILL.md');
 const blockOf = (page: string, name: string) =>
   codeBlocksIn(page).find((block) => block.name === name)?.text ?? '';
 
-/** Runs the only test of a module, between its hooks. What it imports from its own folder is given. */
+/**
+ * Runs the only test of a module, between its hooks. What it imports from its own folder is given.
+ */
 async function run(module: string, given: Record<string, unknown> = {}): Promise<void> {
   const code = module.replace(/^import .* from '\.\/.*$/gm, '').replace(/^export /gm, '');
   const hooks: Partial<Record<'before' | 'after', () => unknown>> = {};

@@ -29,7 +29,10 @@ export async function runBlock(
 /** The arguments of `it`. */
 export type GivenTest = readonly [string, () => void | Promise<void>];
 
-/** Runs a module that declares tests, with the imports of the caller except for the given ones, and collects them. */
+/**
+ * Runs a module that declares tests, with the imports of the caller except for the given ones, and
+ * collects them.
+ */
 export async function testsIn(
   module: string,
   given: Readonly<Record<string, unknown>> = {},

@@ -49,7 +49,10 @@ describe('The READMEs of the specs', () => {
 });
 
 describe('the charts in the README of a main protocol', () => {
-  /** The events in a picture. The name of a state or an action, such as `preCommitted`, doesn't count. */
+  /**
+   * The events in a picture. The name of a state or an action, such as `preCommitted`, doesn't
+   * count.
+   */
   const eventsIn = (path: string) =>
     [...readPage(path).matchAll(/class="trigger"[^>]*>([^<]+)/g)].flatMap(([, text]) =>
       text!.split(/\W+/),

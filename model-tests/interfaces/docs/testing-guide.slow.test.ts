@@ -21,7 +21,9 @@ const readTestFile = (file: string) =>
     textOf('deposits.ts').replace(/^export /gm, ''),
   );
 
-/** Tests that `@xstate/test` generates from the chart of a participant, without Faultline's paths. */
+/**
+ * Tests that `@xstate/test` generates from the chart of a participant, without Faultline's paths.
+ */
 const participantTest = `
 import { TestModel } from '@xstate/test';
 import { participant } from 'faultline/specs/two-phase-commit';

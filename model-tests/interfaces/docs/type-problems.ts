@@ -6,7 +6,8 @@ import { repositoryRoot } from '../../support/read-tree.ts';
 const tsc = join(repositoryRoot, 'node_modules/typescript-native/bin/tsc');
 
 /**
- * Finds type errors in files that aren't on disk, with the compiler and the options of `npm run typecheck`.
+ * Finds type errors in files that aren't on disk, with the compiler and the options of
+ * `npm run typecheck`.
  *
  * @param files - The texts, by absolute path in the repository.
  * @param lenient - Compiler options that override the repository's.

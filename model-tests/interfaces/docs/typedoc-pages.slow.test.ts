@@ -73,7 +73,8 @@ describe.skipIf(!hasBrowser)("a machine's page in TypeDoc", () => {
   let folder: string;
   let browser: Browser;
   beforeAll(async () => {
-    // Inside the package, a file can import it by its name. TypeDoc knows a protocol by the package's types.
+    // Inside the package, a file can import it by its name. TypeDoc knows a protocol by the
+    // package's types.
     await updateBuild('types');
     mkdirSync('.faultline', { recursive: true });
     folder = mkdtempSync(resolve('.faultline/typedoc-'));

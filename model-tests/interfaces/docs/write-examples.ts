@@ -1,4 +1,5 @@
-// Writes every TypeScript example of the guides and of the tools' reference as a module, for the test of the package:
+// Writes every TypeScript example of the guides and of the tools' reference as a module, for the
+// test of the package:
 //
 //   node model-tests/interfaces/docs/write-examples.ts FOLDER
 

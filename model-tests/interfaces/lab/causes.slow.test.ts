@@ -65,7 +65,9 @@ async function isCollapsed(): Promise<void> {
   await expect.poll(() => steps.count()).toBeGreaterThan(2);
 }
 
-/** Lanes can be moved, hidden and shown by keyboard. The page shows four steps of two-phase commit. */
+/**
+ * Lanes can be moved, hidden and shown by keyboard. The page shows four steps of two-phase commit.
+ */
 async function areArranged(page: Page): Promise<void> {
   const pane = page.locator('#spacetime');
   const names = () => pane.locator('[data-lane]').allTextContents();

@@ -3,7 +3,10 @@ import { describe, expect, it } from 'vitest';
 import { hasBrowser } from '../../support/browser.ts';
 import { clean, doIt, linkOf, opened, placeIn, shot, useLab } from '../../support/lab-browser.ts';
 
-/** A click on a state shows what it does and when it was entered. The keyboard reaches states in the list. */
+/**
+ * A click on a state shows what it does and when it was entered. The keyboard reaches states in the
+ * list.
+ */
 async function tellsOfBoxes(page: Page): Promise<void> {
   const chart = page.locator('[data-chart=coordinator]');
   const details = chart.locator('.box-details');

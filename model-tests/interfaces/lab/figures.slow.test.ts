@@ -8,12 +8,13 @@ const all = 190;
 const link = `#microservices/tiny?t=0${'.0'.repeat(before)}`;
 
 /**
- * Opens the link, takes the first possible action until all steps are there, goes back by as many steps, and jumps to
- * the beginning and to the end.
+ * Opens the link, takes the first possible action until all steps are there, goes back by as many
+ * steps, and jumps to the beginning and to the end.
  *
- * Measures, in milliseconds, how long the page is busy each time: until all views are updated and laid out, and until
- * they are painted. It reports the median and the maximum. Each measurement begins at the start of a frame, so that it
- * includes no wait for the next one, and after the page has been idle.
+ * Measures, in milliseconds, how long the page is busy each time: until all views are updated and
+ * laid out, and until they are painted. It reports the median and the maximum. Each measurement
+ * begins at the start of a frame, so that it includes no wait for the next one, and after the page
+ * has been idle.
  */
 const measure = `async () => {
   const rest = (ms) => new Promise((done) => setTimeout(done, ms));
@@ -65,7 +66,8 @@ describe.skipIf(!hasBrowser)(
       expect(transferred('style.css')).toBeLessThanOrEqual(11_000);
       const large = filesIn('specs').filter((file) => zipped(file) > 16_000);
       expect(large).toEqual([]);
-      // Loaded later: the page of a protocol with everything that it imports, and the checker in its worker.
+      // Loaded later: the page of a protocol with everything that it imports, and the checker in
+      // its worker.
       const parts = filesIn('parts').map((file) => zipped(file));
       const sizes = {
         entry: transferred('main.js'),
@@ -80,7 +82,8 @@ describe.skipIf(!hasBrowser)(
       console.log('Bytes of the lab, as gzip sends them:', sizes);
       expect(sizes.worker).toBeLessThanOrEqual(436_000);
       expect(sizes.editor).toBeLessThanOrEqual(180_000);
-      // Protocols that others build on are parts, too, and so are the searches that take turns, and what they share with the worker.
+      // Protocols that others build on are parts, too, and so are the searches that take turns, and
+      // what they share with the worker.
       expect(sizes['all parts']).toBeLessThanOrEqual(855_000);
     });
 

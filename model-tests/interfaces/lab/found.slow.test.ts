@@ -21,7 +21,8 @@ describe.skipIf(!hasBrowser)('a violation', () => {
     expect(await statement.textContent()).toMatch(/a process aborts only if.* abortValidity/i);
     await found.getByText('Values the property read').click();
     await found.locator('.values dt', { hasText: 'participant1' }).first().waitFor();
-    // In every view of the state, the values that violated properties refer to have a border and a label.
+    // In every view of the state, the values that violated properties refer to have a border and a
+    // label.
     const decision = page.locator('[data-process=participant1] .offends', {
       hasText: 'decision',
     });
@@ -70,7 +71,8 @@ function testAwaiting(): void {
     await says('From here on, this never happens.');
     await page.keyboard.press('Home');
     await doIt(page, 'stimulus play at pinger');
-    // A lost answer that is requested again leads back to the same state, which weak fairness allows.
+    // A lost answer that is requested again leads back to the same state, which weak fairness
+    // allows.
     const loseAnswer = async () => {
       await doIt(page, 'deliver ping(round=1) pinger → ponger1');
       await doIt(page, 'drop pong(round=1) ponger1 → pinger');

@@ -151,7 +151,8 @@ function testForEver(): void {
 /**
  * Presses a key that redraws the graph, and focuses a node as soon as it is drawn.
  *
- * @returns The role of the node at that time, and whether its edges are still marked once the page is idle.
+ * @returns The role of the node at that time, and whether its edges are still marked once the page
+ *   is idle.
  */
 async function focusedAtOnce(page: Page, key: string, node: number): Promise<unknown> {
   // Effects that Preact defers have run after two frames and a short delay.

@@ -109,7 +109,8 @@ async function opensAndCloses(page: Page): Promise<void> {
   // There are more actions than fit on the page, and they can be filtered.
   await page.locator('#size').selectOption('large');
   await page.locator('#actions-title').focus();
-  // The position at the beginning is kept. This size has no duplicates, so only the first branch is left.
+  // The position at the beginning is kept. This size has no duplicates, so only the first branch is
+  // left.
   expect(await placeIn(page)).toBe('step 0 of 3');
   await page.keyboard.press('ArrowRight');
   await page.keyboard.press('1');

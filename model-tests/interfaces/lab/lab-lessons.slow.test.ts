@@ -26,7 +26,8 @@ type Stage = Lesson['stages'][number];
 describe.skipIf(!hasBrowser)('the lessons in a browser', () => {
   useLessons();
 
-  // These have every kind of stage. Without a browser, model-tests/specs/lessons.long.test.ts solves all lessons.
+  // These have every kind of stage. Without a browser, model-tests/specs/lessons.long.test.ts
+  // solves all lessons.
   it.each(['redlock-and-fencing', 'quorums-intersect', 'two-phase-commit-blocks'])(
     'can be taken by clicks and printed on two pages: %s',
     async (id) => {
@@ -309,7 +310,10 @@ async function pressNumberOf(page: Page, label: string): Promise<void> {
   await page.locator('.place', { hasText: `step ${step + 1} of` }).waitFor();
 }
 
-/** Moves the focus with Tab to an element with this text, optionally after a shortcut key, and presses Enter. */
+/**
+ * Moves the focus with Tab to an element with this text, optionally after a shortcut key, and
+ * presses Enter.
+ */
 async function press(page: Page, text: string, from?: string): Promise<void> {
   if (from !== undefined) await page.keyboard.press(from);
   for (let tries = 0; tries < 150; tries += 1) {

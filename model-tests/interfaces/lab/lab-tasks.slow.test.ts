@@ -8,7 +8,8 @@ import { bundledLesson, clickMove, isSeen } from '../../support/lab-lessons.ts';
 describe.skipIf(!hasBrowser)('tasks and questions in a browser', () => {
   useLessons();
 
-  // After the first click the focus goes to the title of the picture, and after the second one it leaves it again.
+  // After the first click the focus goes to the title of the picture, and after the second one it
+  // leaves it again.
   it('delivers each message that is clicked in the picture of lesson 0', async () => {
     const page = await opened('#ping-pong?n=you-are-the-network.0');
     await clickMove(page, 'stimulus play at pinger');

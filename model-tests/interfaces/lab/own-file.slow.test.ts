@@ -39,7 +39,10 @@ function writeTitle(title: string): void {
 
 const saved = () => readFileSync(ownFile, 'utf8');
 
-/** A new version is built in a process of its own, which takes a second, and longer while other tests run. */
+/**
+ * A new version is built in a process of its own, which takes a second, and longer while other
+ * tests run.
+ */
 const built = { timeout: 120_000 };
 
 /** The address of a version of the user's spec. */
@@ -57,7 +60,8 @@ function change(part: string, by: string): void {
 /** Opens the page with three steps, once it shows the file as it is. */
 async function withSteps(): Promise<Page> {
   const page = await opened('#ping-pong/tiny');
-  // The editor gives up its check after 5 seconds, which a busy machine may need to start the worker.
+  // The editor gives up its check after 5 seconds, which a busy machine may need to start the
+  // worker.
   await page.evaluate(`{
     const start = setTimeout;
     globalThis.setTimeout = (run, ms, ...rest) => start(run, ms === 5000 ? ${built.timeout} : ms, ...rest);

@@ -3,7 +3,8 @@ import type { Page } from 'playwright-core';
 import { expect } from 'vitest';
 
 /**
- * Saves a picture as SVG and as PNG. It must have a title and inline styles, and the PNG must be twice as large.
+ * Saves a picture as SVG and as PNG. It must have a title and inline styles, and the PNG must be
+ * twice as large.
  *
  * @returns The SVG document.
  */

@@ -87,7 +87,10 @@ function testSizes(): void {
   });
 }
 
-/** The controls that are smaller, except words in a text and parts of pictures, which have a list as an alternative. */
+/**
+ * The controls that are smaller, except words in a text and parts of pictures, which have a list as
+ * an alternative.
+ */
 function smallerThan(least: number, page: Page): Promise<readonly string[]> {
   return page.evaluate(`(() => {
     const all = [...document.querySelectorAll('button, a, select, summary, input, [role=tab]')];

@@ -13,7 +13,10 @@ import { everySpec } from '../../support/every-spec.ts';
 import { repositoryRoot } from '../../support/read-tree.ts';
 import { fileAt, serveSite, type SiteServer } from '../../support/site-server.ts';
 
-/** The site is built as for a server that has it in a folder. Its checks end early, because only the pages are tested. */
+/**
+ * The site is built as for a server that has it in a folder. Its checks end early, because only the
+ * pages are tested.
+ */
 const base = '/faultline/';
 const env = { ...process.env, FAULTLINE_DOCS_BASE: base, FAULTLINE_DOCS_STATES_MAX: '200' };
 await promisify(exec)('npm run docs:build', { cwd: repositoryRoot, env, maxBuffer: Infinity });

@@ -9,8 +9,9 @@ const twoLeaders = '#raft/-?m=vote-not-persisted&t=0.0.4.6.0.2.0.0.3';
 const twoHolders = '#redlock/-?q=pauses:1&t=0.0.0.0.0.0.0.0.1.2.2.2.0.0.2.0.2.0.2.0.2';
 
 /**
- * Records the beats that the picture plays from now on, and whether something moves in each. Animations follow frames,
- * which a busy machine delays, so each beat advances them by exactly its 700 ms.
+ * Records the beats that the picture plays from now on, and whether something moves in each.
+ * Animations follow frames, which a busy machine delays, so each beat advances them by exactly its
+ * 700 ms.
  */
 const record = `(() => {
   const stage = document.querySelector('.stage-picture');

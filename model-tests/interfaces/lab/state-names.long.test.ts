@@ -68,7 +68,10 @@ it.each<readonly [string, Protocol, string | undefined]>([
   }
 });
 
-/** The labels of running processes along fixed walks without restarts. Timeouts and faults are rare, so that walks get far. */
+/**
+ * The labels of running processes along fixed walks without restarts. Timeouts and faults are rare,
+ * so that walks get far.
+ */
 function labelsIn(model: Model) {
   const stepper = new ModelStepper(model);
   const labels = new Map<string, { role: string; path: string; label: string }>();

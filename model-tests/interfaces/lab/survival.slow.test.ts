@@ -5,15 +5,18 @@ import { catalog, opened, placeIn, useLab } from '../../support/lab-browser.ts';
 
 const steps = 20;
 
-/** Selectors for controls that take a step, and for those that lead to other steps, branches or details. */
+/**
+ * Selectors for controls that take a step, and for those that lead to other steps, branches or
+ * details.
+ */
 const acting =
   '.action, .chart .can, #network [data-messages], #network .messages button, .situations button';
 const leading = `.step, .timeline button, .moves button, .track li, .watch, .branches button, .tree button, .chips .chip,
   .chart [data-state], #spacetime [data-step], #spacetime button, .pane-top button, summary`;
 
 /**
- * Clicks at random, mostly on controls that take a step. It clicks faster than the page is rendered, so some of the
- * clicked elements are out of date.
+ * Clicks at random, mostly on controls that take a step. It clicks faster than the page is
+ * rendered, so some of the clicked elements are out of date.
  */
 const clickAround = `async (seed) => {
   const number = (below) => {

@@ -67,7 +67,8 @@ async function hasTracks(): Promise<void> {
   await page.keyboard.press('c');
   await page.locator('[data-found=agreement]').getByRole('button').click();
   await page.keyboard.press('End');
-  // The track of a violated property is shown automatically, and the list marks the first violation.
+  // The track of a violated property is shown automatically, and the list marks the first
+  // violation.
   const truth = page.locator('[data-track="truth agreement"] li');
   expect(await truth.last().textContent()).toMatch(/violated here✗$/);
   expect(await placeIn(page)).toBe('step 8 of 8');

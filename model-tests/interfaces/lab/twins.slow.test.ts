@@ -74,7 +74,10 @@ function wordsOf(simulation: Simulation): unknown {
   };
 }
 
-/** The paths of the active states in an XState state value, including their parents. A crashed process has none. */
+/**
+ * The paths of the active states in an XState state value, including their parents. A crashed
+ * process has none.
+ */
 function pathsIn(value: unknown, above = ''): string[] {
   if (typeof value === 'string') return [above + value];
   return Object.entries(value ?? {}).flatMap(([key, inside]) => [

@@ -1,4 +1,5 @@
-// Opens the log that a message names, adds a record, and keeps the log until the next message. Answers with the outcome.
+// Opens the log that a message names, adds a record, and keeps the log until the next message.
+// Answers with the outcome.
 //
 //   node log-holder.js URL_OF_THE_RUNTIME
 const { fileStorage } = await import(process.argv[2]);

@@ -1,4 +1,5 @@
-// Makes Node on Linux behave like another system, as far as locks can tell. See docs/how-it-works/other-systems.md.
+// Makes Node on Linux behave like another system, as far as locks can tell. See
+// docs/how-it-works/other-systems.md.
 //
 //   SIMULATED_SYSTEM=darwin|win32 node --import ./model-tests/interfaces/operating-systems/simulated-system.js …
 import fs from 'node:fs';
@@ -23,7 +24,10 @@ function requireMacAddress(path) {
   }
 }
 
-/** An abstract socket of Linux is like a named pipe: it has one server, no file, and ends with its process. */
+/**
+ * An abstract socket of Linux is like a named pipe: it has one server, no file, and ends with its
+ * process.
+ */
 function asNamedPipe(options) {
   const name = /^\\\\[.?]\\pipe\\([^\\]+)$/.exec(options.path)?.[1];
   if (name === undefined) throw new Error(`EACCES: permission denied ${options.path}`);

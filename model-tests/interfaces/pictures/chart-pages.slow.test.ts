@@ -20,7 +20,9 @@ const outlineFor = (config: object) => chartOutline(createMachine({ id: 'm', ...
 const numbered = (count: number, prefix: string) =>
   Array.from({ length: count }, (_, index) => `${prefix}${index}`);
 
-/** Draws a chart, and requires that its pictures can be read and show every transition truthfully. */
+/**
+ * Draws a chart, and requires that its pictures can be read and show every transition truthfully.
+ */
 async function drawChecked(outline: ChartOutline): Promise<readonly ChartPage[]> {
   const pages = await outlinePages(outline, engine);
   const picture = pagesPicture(pages);

@@ -14,8 +14,9 @@ import { chartTables } from '../../../src/docgen/roles.ts';
 import { chartDot, chartMermaid } from '../../../src/report/pictures/chart/formats.ts';
 import { everySpec } from '../../support/every-spec.ts';
 
-// Each picture and table is read as a person reads it, and made into a machine again. That machine must do what the drawn
-// one does: be in the same states after each event, and leave and enter the same states on the way.
+// Each picture and table is read as a person reads it, and made into a machine again. That machine
+// must do what the drawn one does: be in the same states after each event, and leave and enter the
+// same states on the way.
 
 /** A state, as far as pictures show it. */
 interface State {
@@ -320,7 +321,9 @@ async function requireDrawn(chart: AnyStateMachine): Promise<void> {
   }
 }
 
-/** The machine to draw: pictures also show actions, which say nothing about where transitions lead. */
+/**
+ * The machine to draw: pictures also show actions, which say nothing about where transitions lead.
+ */
 function withoutActions(chart: State): AnyStateMachine {
   const strip = ({
     entry: _entry,

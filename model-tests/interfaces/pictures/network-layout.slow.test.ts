@@ -69,7 +69,9 @@ interface PicturedRun {
   readonly isTold: boolean;
 }
 
-/** The stories and solutions of the lessons of a protocol, and a seeded walk with its default size. */
+/**
+ * The stories and solutions of the lessons of a protocol, and a seeded walk with its default size.
+ */
 function picturedRuns(protocol: Protocol): readonly PicturedRun[] {
   const lessons = everyLesson.filter((one) => one.protocol === protocol);
   const staged = lessons.flatMap(({ lesson }) =>
@@ -108,7 +110,10 @@ interface Part extends Box {
   readonly groups: readonly SvgElement[];
 }
 
-/** What makes a picture hard to read: parts that cover each other or leave the plate, and text below 12 pixels. */
+/**
+ * What makes a picture hard to read: parts that cover each other or leave the plate, and text below
+ * 12 pixels.
+ */
 function networkFlaws(picture: InFlightPicture): readonly string[] {
   const { content, width, height } = drawInFlight(picture, '');
   const parts = content.flatMap((one) => partsOf(one, { x: 0, y: 0 }, [], picture));
@@ -144,7 +149,8 @@ function partsOf(
 ): readonly Part[] {
   const { name, attributes, children } = one;
   const kinds = String(attributes.class).split(' ');
-  // A label that appears on pointing, the mark on an outline and a dot that moves to its receiver may cover other parts.
+  // A label that appears on pointing, the mark on an outline and a dot that moves to its receiver
+  // may cover other parts.
   const isArriving = kinds.includes('flight') && kinds.includes('traveler');
   if (kinds.includes('pointed') || kinds.includes('mark') || isArriving) return [];
   const [dx = 0, dy = 0] = (/translate\((\S+) (\S+)\)/.exec(String(attributes.transform)) ?? [])

@@ -2,7 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { slideMessages, slideTexts } from '../../support/slide-texts.ts';
 import { warmFaultline } from '../cli/support/warm.ts';
 
-/** Each command with its exit code, the start of its title, and data that each of its scenes must show. */
+/**
+ * Each command with its exit code, the start of its title, and data that each of its scenes must
+ * show.
+ */
 const famous: readonly (readonly [string, number, string, readonly (readonly string[])[]])[] = [
   [
     'two-phase-commit --only neverBlocks',

@@ -18,7 +18,9 @@ function overlap(one: Box, other: Box): boolean {
   );
 }
 
-/** Nodes and texts that overlap or lie outside the picture, and edges that do not touch their nodes. */
+/**
+ * Nodes and texts that overlap or lie outside the picture, and edges that do not touch their nodes.
+ */
 function flawsOf({
   nodes,
   edges,

@@ -56,7 +56,9 @@ export class ThreePhaseCoordinator {
     }
   }
 
-  /** Every participant has voted yes, so the coordinator commits without those that have crashed. */
+  /**
+   * Every participant has voted yes, so the coordinator commits without those that have crashed.
+   */
   #startAckTimer(): void {
     this.#cancel = this.#host.startTimer('ackTimeout', () => {
       if (this.#bug === 'aborts if an acknowledgment is missing') return this.#enter('aborted');

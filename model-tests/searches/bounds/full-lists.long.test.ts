@@ -51,7 +51,10 @@ function mailer(window: number): Protocol {
   });
 }
 
-/** An upload whose last step fails again and again once it has too many parts. That step changes nothing. */
+/**
+ * An upload whose last step fails again and again once it has too many parts. That step changes
+ * nothing.
+ */
 function upload(partsMax: number): Protocol {
   const chart = createMachine({
     types: { context: {} as { parts: readonly number[] } },
@@ -134,7 +137,10 @@ describe('A trace from beyond a bound exercises the premise', () => {
   });
 });
 
-/** A table that offers one stimulus for each row. Only that of one row does anything once the table is full. */
+/**
+ * A table that offers one stimulus for each row. Only that of one row does anything once the table
+ * is full.
+ */
 function table(
   rowsMax: number,
   property: (tools: ReturnType<typeof propertiesFor>) => Property,

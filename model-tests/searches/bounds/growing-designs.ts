@@ -25,7 +25,10 @@ export const provedDesigns: readonly Design[] = [
   { protocol: recurringJob },
 ];
 
-/** The other designs, with the verdict on the fix, and the budget or else the bound that its check reaches by itself at least. */
+/**
+ * The other designs, with the verdict on the fix, and the budget or else the bound that its check
+ * reaches by itself at least.
+ */
 export const boundedDesigns: readonly (Design & {
   verdict: VerdictOrOffer;
   budgetMin?: number;

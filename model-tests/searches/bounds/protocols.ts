@@ -4,7 +4,9 @@ import { assign, createMachine, type AnyEventObject } from 'xstate';
 
 const off = boolean({ default: false });
 
-/** A client numbers its attempts. After a lost answer, it tries forever unless the server is fixed. */
+/**
+ * A client numbers its attempts. After a lost answer, it tries forever unless the server is fixed.
+ */
 export const numberedAttempts = defineProtocol({
   id: 'numbered-attempts',
   parameters: { fixed: off, clocks: off },

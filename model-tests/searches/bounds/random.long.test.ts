@@ -122,7 +122,8 @@ describe('The search of the cheapest states', { timeout: 900_000 }, () => {
           cutCount += 1;
         }
         if (last === undefined) continue;
-        // A whole check also drops obsolete messages, and decides the properties at each lower bound.
+        // A whole check also drops obsolete messages, and decides the properties at each lower
+        // bound.
         const { properties } = checkSync(
           { ...protocol, properties: safety.properties },
           { eventsMax: last.eventsMax, keepGoing: true },

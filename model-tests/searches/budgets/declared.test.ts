@@ -20,7 +20,8 @@ describe('A declared budget', () => {
       parameters: { users: 1 },
       budgets: budgetOf(2),
     });
-    // The user is idle or browses after 0, 1 or 2 orders, and each order has a request and a reply in flight.
+    // The user is idle or browses after 0, 1 or 2 orders, and each order has a request and a reply
+    // in flight.
     expect([verdict, distinctStates]).toEqual(['holds in bounds', 3 * 2 + 2 * 2]);
     for (const { scope } of properties) expect(scope).toEqual({ budgets: budgetOf(2) });
   });

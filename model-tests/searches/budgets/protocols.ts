@@ -2,7 +2,10 @@
 import { boolean, defineProtocol, integer, reply, role, send } from 'faultline';
 import { assign, createMachine } from 'xstate';
 
-/** Users add orders to a list that never forgets, and can browse it. It overflows at `capacity` orders. */
+/**
+ * Users add orders to a list that never forgets, and can browse it. It overflows at `capacity`
+ * orders.
+ */
 export const orders = defineProtocol({
   id: 'orders',
   parameters: {
@@ -77,8 +80,8 @@ export const twoLogs = defineProtocol({
 });
 
 /**
- * A store keeps an upload for a minute, and has a timer that fires every second. A client uses its ticket for
- * `validMs`. Only one upload is needed, and much time.
+ * A store keeps an upload for a minute, and has a timer that fires every second. A client uses its
+ * ticket for `validMs`. Only one upload is needed, and much time.
  */
 export const tickets = defineProtocol({
   id: 'tickets',
@@ -114,7 +117,10 @@ export const tickets = defineProtocol({
   }),
 });
 
-/** A timer adds a reading each second. An alarm rings after `alarmMs`, and must not unless `mayRing`. */
+/**
+ * A timer adds a reading each second. An alarm rings after `alarmMs`, and must not unless
+ * `mayRing`.
+ */
 export const readings = defineProtocol({
   id: 'readings',
   parameters: {
@@ -148,7 +154,10 @@ export const readings = defineProtocol({
   }),
 });
 
-/** Each of four editors keeps all its drafts. Its third draft gets lost if it follows the second within half a second. */
+/**
+ * Each of four editors keeps all its drafts. Its third draft gets lost if it follows the second
+ * within half a second.
+ */
 export const drafts = defineProtocol({
   id: 'drafts',
   roles: () => {

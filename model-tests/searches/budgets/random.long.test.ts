@@ -1,4 +1,7 @@
-/** Compares checks with budgets against a naive search that counts the steps itself, on random protocols. */
+/**
+ * Compares checks with budgets against a naive search that counts the steps itself, on random
+ * protocols.
+ */
 import { checkSync, modelOf, type Budgets, type Protocol, type Trace } from '#faultline';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

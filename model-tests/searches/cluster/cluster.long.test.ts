@@ -147,7 +147,10 @@ describe('Three processes', () => {
   });
 });
 
-/** Two counters. The chart throws an error when it would exceed a number, and the property when it sees another. */
+/**
+ * Two counters. The chart throws an error when it would exceed a number, and the property when it
+ * sees another.
+ */
 function counterTo(chartMax: number, propertyMax: number): Protocol {
   const chart = setup({
     types: { context: {} as { count: number }, events: {} as { type: 'next' } },

@@ -2,8 +2,8 @@ import type { Frame, Note, ShardLink } from '#faultline/internal';
 import { onTestFinished } from 'vitest';
 
 /**
- * A broker in memory. It keeps everything that was sent, and delivers it after a pseudorandom time. Like a server after a
- * long outage, it stores some messages twice.
+ * A broker in memory. It keeps everything that was sent, and delivers it after a pseudorandom time.
+ * Like a server after a long outage, it stores some messages twice.
  */
 export class MemoryBroker {
   readonly shardCount: number;
@@ -21,7 +21,9 @@ export class MemoryBroker {
     onTestFinished(() => void (this.#isOver = true));
   }
 
-  /** @param notesMax - After this many notes, the process is dead: nothing that it sends arrives. */
+  /**
+   * @param notesMax - After this many notes, the process is dead: nothing that it sends arrives.
+   */
   connect(shard: number, notesMax = Infinity): ShardLink {
     this.#links += 1;
     let notesRead = 0;

@@ -37,7 +37,10 @@ async function natsServer(name: string, lines: readonly string[] = []) {
   return { server, host: `127.0.0.1:${port}`, store };
 }
 
-/** Forwards connections to a server. Calls `onLimit` instead once the clients have sent more than `bytesMax`. */
+/**
+ * Forwards connections to a server. Calls `onLimit` instead once the clients have sent more than
+ * `bytesMax`.
+ */
 async function limitedProxy(host: string, bytesMax: number, onLimit: () => void) {
   let bytes = 0;
   const proxy = createServer((client) => {
@@ -92,7 +95,8 @@ describe.runIf(isInstalled('nats-server'))('Processes that share a check over NA
       return { outcome: outcome! };
     };
     const others = [await joined(1), await joined(1)];
-    // The search can't end before the kill, because the proxy holds back the rest of this process's states.
+    // The search can't end before the kill, because the proxy holds back the rest of this process's
+    // states.
     let victim: ChildProcess | undefined;
     const proxy = await limitedProxy(host, 100_000, () => victim?.kill('SIGKILL'));
     const killed = await joined(2, proxy, (child) => (victim = child));

@@ -10,7 +10,10 @@ export interface Circumstances {
   readonly killAfter?: readonly number[];
 }
 
-/** Checks with three processes in memory. Almost nothing is explored in advance, so they have to ask each other. */
+/**
+ * Checks with three processes in memory. Almost nothing is explored in advance, so they have to ask
+ * each other.
+ */
 export async function checkWithThree(
   protocol: Protocol,
   options: CheckOptions,

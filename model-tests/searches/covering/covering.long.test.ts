@@ -333,8 +333,9 @@ describe('If each message leads to new ones,', () => {
   type Ball = { readonly event: AnyEventObject };
 
   /**
-   * Two processes return `fanOut` balls for each one, without changing their states, until a ball has the number `last`. With
-   * `resends`, the first ball is served again and again. With `logs`, a third process remembers the number of a returned ball.
+   * Two processes return `fanOut` balls for each one, without changing their states, until a ball
+   * has the number `last`. With `resends`, the first ball is served again and again. With `logs`, a
+   * third process remembers the number of a returned ball.
    */
   function rally({ fanOut = 1, last = -1, resends = false, logs = false }) {
     const returned = Array.from({ length: fanOut }, (_, index) =>

@@ -59,7 +59,10 @@ export function countingServer(countMax: number): AnyStateMachine {
   });
 }
 
-/** Resends until it stops, and only then lets the server begin. So all that the server counts was in flight at once. */
+/**
+ * Resends until it stops, and only then lets the server begin. So all that the server counts was in
+ * flight at once.
+ */
 export const hoarder = createMachine({
   initial: 'sending',
   states: {
@@ -92,7 +95,9 @@ export function lateServer(countMax: number, onFull = () => {}): AnyStateMachine
   });
 }
 
-/** Toggles with each `act`, which multiplies the states of a plain search and changes nothing else. */
+/**
+ * Toggles with each `act`, which multiplies the states of a plain search and changes nothing else.
+ */
 export const lamp = createMachine({
   context: { level: 0 },
   on: { act: { actions: assign({ level: ({ context }) => (context.level + 1) % 3 }) } },

@@ -34,7 +34,10 @@ const constraints = {
   messages: (view: SketchView) => view.inFlight('b' as never).length <= 4,
 };
 
-/** Random protocols that suit the covering search, with any faults and a property of each kind. Many of them resend. */
+/**
+ * Random protocols that suit the covering search, with any faults and a property of each kind. Many
+ * of them resend.
+ */
 export async function randomProtocols(seed: number, count: number): Promise<readonly Protocol[]> {
   return (await fc.sample(cases, { seed, numRuns: count })).map((drawn) => {
     const plain = protocolFromSketch(suitable(drawn));
@@ -112,7 +115,9 @@ function suitable({ sketch, resend, hasServer, readsMessages }: Case): ProtocolS
   };
 }
 
-/** The protocol with a further constraint: at most this many copies of each message are in flight. */
+/**
+ * The protocol with a further constraint: at most this many copies of each message are in flight.
+ */
 export function withCopiesMax(protocol: Protocol, copiesMax: number): Protocol {
   const constraint: Protocol['constraint'] = (view) => {
     const texts = view.messages.map((message) => JSON.stringify(message));

@@ -53,7 +53,10 @@ function searchedPlainly(model: Model) {
   return { result, found };
 }
 
-/** Undefined if it gives up or has too many states, as it has if a queue or a type of message that is read grows. */
+/**
+ * Undefined if it gives up or has too many states, as it has if a queue or a type of message that
+ * is read grows.
+ */
 function covered(model: Model, options?: CoveringOptions) {
   const run = new CoveringRun(withSafetyOnly(model), options);
   while (run.advance() && run.search.distinct < statesMax);
@@ -182,7 +185,10 @@ describe('The covering search', { timeout: 3_000_000 }, () => {
   });
 });
 
-/** Whether the covering search has a witness for the states and counters of the processes in a record. */
+/**
+ * Whether the covering search has a witness for the states and counters of the processes in a
+ * record.
+ */
 function isReached(model: Model, wanted: string): boolean {
   type Part = { alive: boolean; state: string; context: { count: number } };
   const { processes } = JSON.parse(wanted) as { processes: readonly Part[] };

@@ -14,7 +14,10 @@ export interface KnownLength {
   readonly steps: number;
   /** Its length in another model of the same protocol, written without charts. */
   readonly elsewhere: number;
-  /** The reasons for the difference, each with the number of steps that it adds or saves in the spec. */
+  /**
+   * The reasons for the difference, each with the number of steps that it adds or saves in the
+   * spec.
+   */
   readonly why?: Readonly<Record<string, number>>;
   /** Takes more than half a second. */
   readonly isSlow?: true;

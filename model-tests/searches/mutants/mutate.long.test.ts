@@ -132,7 +132,10 @@ describe('a survivor', () => {
   });
 });
 
-/** Counts up to a limit, and is bad from 3 on unless it is careful. Its chart depends on the parameter. */
+/**
+ * Counts up to a limit, and is bad from 3 on unless it is careful. Its chart depends on the
+ * parameter.
+ */
 const counting = defineProtocol({
   id: 'counting',
   parameters: { limit: integer({ min: 1, max: 9 }) },

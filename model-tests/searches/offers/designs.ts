@@ -1,4 +1,6 @@
-/** Designs as users write them. Each takes further fields of its protocol, such as a pasted line. */
+/**
+ * Designs as users write them. Each takes further fields of its protocol, such as a pasted line.
+ */
 
 type Design = (fields?: string) => string;
 
@@ -59,7 +61,10 @@ export const wrappingNumber = design(
   properties: ({ invariant }) => ({ same: invariant('no wrap', (view) => view.process('sender').context.count === view.process('sender').context.wire) }),`,
 );
 
-/** Two processes answer each other forever, and one keeps a log. Neither a stimulus nor a timer can limit that. */
+/**
+ * Two processes answer each other forever, and one keeps a log. Neither a stimulus nor a timer can
+ * limit that.
+ */
 export const endlessRally = design(
   `const writer = createMachine({ context: { log: [] }, entry: send('echo', { type: 'ping' }),
     on: { pong: { actions: [assign({ log: ({ context }) => [...context.log, 'x'] }), reply({ type: 'ping' })] } } });
@@ -97,7 +102,10 @@ export const dividedDuration = design(
   properties: ({ invariant }) => ({ ok: invariant('never failed', (view) => !view.process('job').matches('failed')) }),`,
 );
 
-/** Several caches compute with the ages of their entries. Dates multiply the states, so no horizon is reached. */
+/**
+ * Several caches compute with the ages of their entries. Dates multiply the states, so no horizon
+ * is reached.
+ */
 export const agingCaches = design(
   `const cache = createMachine({ context: () => ({ at: Date.now(), isBad: false }), on: {
     refresh: { actions: assign({ at: () => Date.now() }) },
@@ -106,7 +114,10 @@ export const agingCaches = design(
   properties: ({ invariant }) => ({ ok: invariant('never bad', (view) => view.all('cache').every((one) => !one.context.isBad)) }),`,
 );
 
-/** A door opens only while the age of the last knock is in a window. A knock can be repeated, so the door can always open. */
+/**
+ * A door opens only while the age of the last knock is in a window. A knock can be repeated, so the
+ * door can always open.
+ */
 export function door(window: string): Design {
   return design(
     `const door = createMachine({ context: () => ({ at: Date.now() }), initial: 'shut', states: {
@@ -175,7 +186,10 @@ export const renewedLease = design(
   properties: ({ eventually }) => ({ free: eventually('released', (view) => view.process('holder').matches('released')) }),`,
 );
 
-/** Each key restarts the timer that saves. Its delay has too many ticks for a search in ticks to come first. */
+/**
+ * Each key restarts the timer that saves. Its delay has too many ticks for a search in ticks to
+ * come first.
+ */
 export const debouncedEditor = design(
   `const editor = createMachine({ initial: 'dirty', states: {
     dirty: { on: { key: { target: 'dirty', reenter: true } }, after: { 30000: 'saved' } }, saved: {} } });`,

@@ -113,12 +113,17 @@ describe('A liveness property under a constraint', () => {
   });
 });
 
-/** A graph in which each node has a step to a higher one, and one to any. Nodes beyond the last are out of bounds. */
+/**
+ * A graph in which each node has a step to a higher one, and one to any. Nodes beyond the last are
+ * out of bounds.
+ */
 interface Graph {
   readonly steps: readonly (readonly [up: number, any: number])[];
   readonly asks: readonly number[];
   readonly goals: readonly number[];
-  /** Whether a fair step out of the bounds is always possible, so that no cycle is a counterexample. */
+  /**
+   * Whether a fair step out of the bounds is always possible, so that no cycle is a counterexample.
+   */
   readonly quits?: boolean;
 }
 

@@ -5,7 +5,10 @@ import { assign, createMachine, emit, raise, setup, stateIn, type AnyStateMachin
 type Context = Readonly<Record<string, unknown>>;
 type Test = (context: Context, matches: (state: string) => boolean) => boolean;
 
-/** Checks one chart that anybody may send these events, and gives the verdict and the length of the counterexample. */
+/**
+ * Checks one chart that anybody may send these events, and gives the verdict and the length of the
+ * counterexample.
+ */
 function outcomeOf(chart: AnyStateMachine, events: string, isGood: Test): unknown {
   const protocol = defineProtocol({
     id: 'one-chart',
@@ -310,7 +313,8 @@ describe('States are merged only if nothing distinguishes them', () => {
     });
     const holds = { verdict: 'holds', distinctStates: 8 };
     expect(checkSync(protocol)).toMatchObject({ ...holds, merging: { made: 0, needed: 0 } });
-    // The 8 states have 8 further forms. Each is compared as it is, and after each of the 3 stimuli.
+    // The 8 states have 8 further forms. Each is compared as it is, and after each of the 3
+    // stimuli.
     const merging = { made: 8 * 4, needed: 8 * 4 };
     expect(checkSync(protocol, { compareAll: true })).toMatchObject({ ...holds, merging });
   });

@@ -109,7 +109,8 @@ function isFault(kind: string): boolean {
 }
 
 /**
- * A process that sends two messages. Both may be lost, one may be duplicated, and the reader may crash.
+ * A process that sends two messages. Both may be lost, one may be duplicated, and the reader may
+ * crash.
  *
  * @param faultsToBreak - The number of faults that violates the property `few`.
  */

@@ -4,8 +4,9 @@ import { describe, expect, it } from 'vitest';
 import { assign, createMachine, emit } from 'xstate';
 
 /*
- * A search keeps the objects of the first 4096 states of a chart, and learns as many answers of a property. These models have
- * more, so that their last states are made from numbers, and their properties run directly.
+ * A search keeps the objects of the first 4096 states of a chart, and learns as many answers of a
+ * property. These models have more, so that their last states are made from numbers, and their
+ * properties run directly.
  */
 
 const last = 4500;

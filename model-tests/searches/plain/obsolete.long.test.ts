@@ -104,7 +104,8 @@ const labelsOf = ({ trace }: { readonly trace?: SpecError['trace'] | undefined }
 describe('A check that drops obsolete messages', () => {
   it('has one state for each pair of versions, and says so', () => {
     const { reduced, plain } = compared(versions());
-    // Each message is in flight or delivered: 1 + 2 + 4 + 8. Without the old ones, 1 + 2 + 3 + 4 pairs remain.
+    // Each message is in flight or delivered: 1 + 2 + 4 + 8. Without the old ones, 1 + 2 + 3 + 4
+    // pairs remain.
     expect([plain.distinctStates, reduced.distinctStates]).toEqual([15, 10]);
     expect([plain.obsolete, reduced.obsolete]).toEqual([
       undefined,

@@ -31,7 +31,10 @@ const kinds = {
   },
 } satisfies Record<string, Kind>;
 
-/** Each replica gets the keys in any order. The property sees the lists of the replicas that have all of them. */
+/**
+ * Each replica gets the keys in any order. The property sees the lists of the replicas that have
+ * all of them.
+ */
 function checked(
   kind: Kind,
   holds: (lists: readonly string[]) => boolean,

@@ -185,7 +185,9 @@ describe('The profile of a search that a limit stops', () => {
     ['prepare'],
   );
 
-  /** A collector that another process reopens after a long time. It never needs a second greeting. */
+  /**
+   * A collector that another process reopens after a long time. It never needs a second greeting.
+   */
   const reopening = defineProtocol({
     id: 'reopening',
     roles: () => ({

@@ -5,7 +5,10 @@ import { obsoleteInHindsight, withObsolete } from '../../support/hindsight.ts';
 import { expectSameFindings, searched } from '../../support/same-findings.ts';
 
 const usualStatesMax = 150;
-/** A further model is compared if the plain search decides it within this many states. Raise it to compare all of them. */
+/**
+ * A further model is compared if the plain search decides it within this many states. Raise it to
+ * compare all of them.
+ */
 const statesMax = Number(process.env.FAULTLINE_COMPARED_STATES_MAX ?? usualStatesMax);
 
 const reducible = everySpec.filter((protocol) => reducibleModels(protocol).length > 0);

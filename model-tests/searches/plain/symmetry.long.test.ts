@@ -25,7 +25,8 @@ const claims = everySpec.filter((protocol) => {
 const queues = new Set(['.queue']);
 
 describe('A check with symmetry', () => {
-  // The orbits of TwoPhase.tla under permutations of resource managers, counted with an exact canonical form.
+  // The orbits of TwoPhase.tla under permutations of resource managers, counted with an exact
+  // canonical form.
   it.each([
     [2, 34, 94],
     [3, 80, 318],

@@ -16,7 +16,8 @@ const cases = everySpec.flatMap((protocol) =>
 );
 
 it.each(cases)('finds the same with three threads: $id, $size', ({ protocol, size }) => {
-  // At the limit, other searches would take over. They use no threads, and need up to a minute for a small size.
+  // At the limit, other searches would take over. They use no threads, and need up to a minute for
+  // a small size.
   const search = size === 'tiny' ? undefined : 'breadth-first';
   const options = { size, search, keepGoing: true, statesMax: 30_000 } as const;
   expect(established(checkSync(protocol, { ...options, workers: eagerWorkers(3) }))).toEqual(

@@ -1,10 +1,16 @@
 import type { RunsOptions } from '../../../src/testing/index.ts';
 
-/** Random walks of a spec that is too large to check exhaustively, and a mutation that they must catch. */
+/**
+ * Random walks of a spec that is too large to check exhaustively, and a mutation that they must
+ * catch.
+ */
 export interface Beyond extends Pick<RunsOptions, 'runs' | 'faultWeight'> {
   /** The id of the protocol, if the row has another name. */
   readonly protocol?: string;
-  /** None is smaller than in the size `large`, or the largest available one, and at least one is larger. */
+  /**
+   * None is smaller than in the size `large`, or the largest available one, and at least one is
+   * larger.
+   */
   readonly parameters: Readonly<Record<string, number | boolean>>;
   readonly mutation: string;
   /** The maximum number of steps in the shrunk trace. */

@@ -12,7 +12,8 @@ export interface Caught {
 }
 
 /**
- * Takes random walks of a protocol with a mutation, with parameters too large for an exhaustive check.
+ * Takes random walks of a protocol with a mutation, with parameters too large for an exhaustive
+ * check.
  *
  * @param folder - The folder for the saved trace.
  * @returns The violation, or undefined if there is none.

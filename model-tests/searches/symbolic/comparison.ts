@@ -43,7 +43,8 @@ export function agreedIn(result: CheckResult) {
     properties: properties.map((one) => {
       const { name, why, trace, cutOff } = one;
       const verdict = verdictInTicks(one);
-      // Both take a shortest path to a state in which nothing more happens, but may choose different cycles.
+      // Both take a shortest path to a state in which nothing more happens, but may choose
+      // different cycles.
       const hasCycle = trace !== undefined && (trace.cycle?.start ?? Infinity) < trace.steps.length;
       const steps = hasCycle ? 'cycle' : trace?.steps.length;
       return { name, verdict, why, steps, cutOff: cutOff && [cutOff.trace?.steps.length] };
@@ -73,7 +74,10 @@ export function withPlainSearch(protocol: Protocol, options: CheckOptions = {}):
   return run.result();
 }
 
-/** A hard way to search, chosen by a number: any order of variables, a tiny cache, and garbage collection at every pause. */
+/**
+ * A hard way to search, chosen by a number: any order of variables, a tiny cache, and garbage
+ * collection at every pause.
+ */
 export function harshTuning(seed: number): SymbolicTuning {
   let state = (seed % 0x7fff_fffe) + 1;
   const random = () => (state = (state * 48_271) % 0x7fff_ffff);

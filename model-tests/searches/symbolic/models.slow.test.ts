@@ -4,7 +4,10 @@ import { expect, it } from 'vitest';
 import { everySpec } from '../../support/every-spec.ts';
 import { agreedIn, withPlainSearch, withDiagrams } from './comparison.ts';
 
-/** With `SYMBOLIC_ALL=1`, every model is compared that has up to 30,000 states. Otherwise, every ninth with up to 15,000. */
+/**
+ * With `SYMBOLIC_ALL=1`, every model is compared that has up to 30,000 states. Otherwise, every
+ * ninth with up to 15,000.
+ */
 const isAll = process.env.SYMBOLIC_ALL === '1';
 const statesMax = isAll ? 30_000 : 15_000;
 

@@ -47,8 +47,9 @@ const cases = fc.record({
 type Case = typeof cases extends fc.Arbitrary<infer Value> ? Value : never;
 
 /**
- * Checks liveness properties of each kind with both searches. The protocols have, in turn, any faults, many cycles, or a
- * single process with any graph. Three in four symbolic searches use settings that stress the engine.
+ * Checks liveness properties of each kind with both searches. The protocols have, in turn, any
+ * faults, many cycles, or a single process with any graph. Three in four symbolic searches use
+ * settings that stress the engine.
  *
  * @returns The results of both for each protocol that is small enough.
  */

@@ -14,7 +14,8 @@ import { agreedIn, harshTuning, withDiagrams } from './comparison.ts';
 const statesMax = 600;
 
 /**
- * Checks random protocols with both searches. Three in four symbolic searches use settings that stress the engine.
+ * Checks random protocols with both searches. Three in four symbolic searches use settings that
+ * stress the engine.
  *
  * @returns The findings of both for each protocol that is small enough.
  */
@@ -43,7 +44,10 @@ export function agreedAtRandom(result: Parameters<typeof agreedIn>[0]) {
   };
 }
 
-/** Most sketches have too many states. This one has two roles, at most two faults, and often a limit on messages. */
+/**
+ * Most sketches have too many states. This one has two roles, at most two faults, and often a limit
+ * on messages.
+ */
 export function smaller(sketch: ProtocolSketch, index: number): ProtocolSketch {
   const { roles, failures, messagesMax } = sketch;
   const mayGrow = failures.network.order !== 'set' && index % 3 !== 0;

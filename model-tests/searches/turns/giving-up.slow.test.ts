@@ -5,7 +5,10 @@ import { verdictOrOffer } from '../../support/established.ts';
 
 const time = { timeouts: 'timed', tick: 100, delayMax: 1 } as const;
 
-/** Clients that ask the server for a lease, ask again after a refusal, and hold the lease while they work. */
+/**
+ * Clients that ask the server for a lease, ask again after a refusal, and hold the lease while they
+ * work.
+ */
 function clients(count: number, pauseMs: number, workMs: number, stimuli: ('want' | 'finish')[]) {
   const client = createMachine({
     initial: 'idle',

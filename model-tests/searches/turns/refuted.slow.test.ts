@@ -14,7 +14,10 @@ const changes = {
   list: ({ log }: Data) => ({ log: [...log, 0] }),
 };
 
-/** Two clients that ask again and again, and may get stuck. The plain search finds that only when it has all states. */
+/**
+ * Two clients that ask again and again, and may get stuck. The plain search finds that only when it
+ * has all states.
+ */
 function clients(change: keyof typeof changes, triesMax = Infinity) {
   const client = createMachine({
     types: { context: {} as Data },

@@ -38,7 +38,8 @@ describe('A constraint on the messages in flight', () => {
     expect(runs).toBeLessThan(500);
   });
 
-  // Up to two letters make 13 queues or 10 bags. Three letters without an "a" make 8 queues or 4 bags.
+  // Up to two letters make 13 queues or 10 bags. Three letters without an "a" make 8 queues or 4
+  // bags.
   describe.each([
     ['fifo', 21],
     ['unordered', 14],

@@ -7,7 +7,10 @@ import { runCheck } from '../../../src/check/plan.ts';
 import { verdictInTicks } from '../../support/established.ts';
 import type { Search } from '../../../src/check/result.ts';
 
-/** The rivals of the plain search. Without it in the list, it waits after its first slice until the others have ended. */
+/**
+ * The rivals of the plain search. Without it in the list, it waits after its first slice until the
+ * others have ended.
+ */
 export const lineUps: readonly (readonly SearchName[])[] = [
   ['reduced'],
   ['symmetric', 'symbolic'],
@@ -27,8 +30,8 @@ export function inShortTurns(
 }
 
 /**
- * Requires the verdicts of a complete plain search, and traces that XState replays as saved files. They must be as short as
- * those of the plain search, unless the result says otherwise.
+ * Requires the verdicts of a complete plain search, and traces that XState replays as saved files.
+ * They must be as short as those of the plain search, unless the result says otherwise.
  */
 export function expectSameVerdicts(auto: CheckResult, plain: CheckResult): void {
   const maybeLonger = (auto.searches ?? []).flatMap((search) => search.maybeLonger);

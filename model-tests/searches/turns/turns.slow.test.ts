@@ -12,7 +12,8 @@ import { everySpec } from '../../support/every-spec.ts';
 import { checkWithoutZones } from '../../support/without-zones.ts';
 import { inShortTurns, lineUps, expectSameVerdicts } from './turns-comparison.fixture.ts';
 
-// FAULTLINE_COMPARE=all compares every bundled model and ten times the random ones, which takes some minutes.
+// FAULTLINE_COMPARE=all compares every bundled model and ten times the random ones, which takes
+// some minutes.
 const isAll = process.env.FAULTLINE_COMPARE === 'all';
 
 describe('Searches that take turns agree with the plain search', () => {
@@ -73,7 +74,8 @@ function compareModel(protocol: Protocol, choices: CheckOptions, lineUp: readonl
     expectSameVerdicts(inShortTurns(protocol, options, lineUp), plain);
     return 'finite';
   }
-  // A bug can make a model endless. Then the searches must agree on the violation at which they stop.
+  // A bug can make a model endless. Then the searches must agree on the violation at which they
+  // stop.
   const name = protocol.mutations[plain.model.mutation ?? '']?.violates;
   const found = plain.properties.filter((one) => one.name === name && one.verdict === 'violated');
   if (found.length === 0) return 'too large';

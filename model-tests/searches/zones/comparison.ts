@@ -1,4 +1,7 @@
-/** Compares the states of the plain search with the points of zones. It uses none of the operations on zones that it tests. */
+/**
+ * Compares the states of the plain search with the points of zones. It uses none of the operations
+ * on zones that it tests.
+ */
 import { Successors } from '../../../src/engine/explore/transition-system.ts';
 import { referenceRecord, TimerNames } from '../../../src/engine/reference/reference-records.ts';
 import { stateRecord, type StateRecord } from '../../../src/engine/system/state-record.ts';
@@ -14,12 +17,18 @@ import type { ZoneRun } from '../../../src/searches/zones/zone-run.ts';
 import type { ZoneNode } from '../../../src/searches/zones/zone-store.ts';
 import { comparedMs } from './random-protocols.ts';
 
-/** A process, a timer, a message or the rest of a state. In a discrete state, its numbers may be symbols. */
+/**
+ * A process, a timer, a message or the rest of a state. In a discrete state, its numbers may be
+ * symbols.
+ */
 interface Part {
   /** Its data, with `#` for each number. */
   readonly text: string;
   readonly numbers: readonly number[];
-  /** In a plain state, the milliseconds that are left, or 0 if it is overdue. In zones, the symbol for a time. */
+  /**
+   * In a plain state, the milliseconds that are left, or 0 if it is overdue. In zones, the symbol
+   * for a time.
+   */
   readonly due: number | undefined;
   /** The process on whose clock it is due. */
   readonly owner: string | undefined;
@@ -48,7 +57,10 @@ export function plainStatesOf(system: System, statesMax: number): readonly Plain
   return states;
 }
 
-/** The states of a random run. Its times and counters get far enough apart for zones to forget their differences. */
+/**
+ * The states of a random run. Its times and counters get far enough apart for zones to forget their
+ * differences.
+ */
 export function walkedStatesOf(system: System, random: Random): readonly PlainState[] {
   const sink = new Successors();
   let slots = initialStates(system)[0]!;
@@ -109,7 +121,10 @@ export function findExtraState(run: ZoneRun, states: readonly PlainState[]): str
   return undefined;
 }
 
-/** Omits the deadlines of messages. Of two equal messages, the plain search delivers the older one, and zones deliver either. */
+/**
+ * Omits the deadlines of messages. Of two equal messages, the plain search delivers the older one,
+ * and zones deliver either.
+ */
 function stateText({ now, parts }: Omit<PlainState, 'clocks'>): string {
   const lines = parts.map(
     ({ text, numbers, due }) =>

@@ -70,7 +70,10 @@ export const refusedCopies = {
   'a write that fails silently': (n) => sloppy.ignoresWrite(n),
 };
 
-/** A new class, and a test that uses each of its members. The test is never true until one of them is changed. */
+/**
+ * A new class, and a test that uses each of its members. The test is never true until one of them
+ * is changed.
+ */
 export function makeClass(offset = 0) {
   class Base {
     static inherited = 0;

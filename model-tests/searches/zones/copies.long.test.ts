@@ -62,7 +62,8 @@ describe('The copy of a class', () => {
     expect(answerFor(makeClass().isBad)).toBe('proved');
   });
 
-  // The class itself gets its present members. A prototype can't, because JavaScript calls some methods unasked.
+  // The class itself gets its present members. A prototype can't, because JavaScript calls some
+  // methods unasked.
   it.each([
     ['the class', 'violated'],
     ['its prototype', 'withdrawn'],

@@ -81,7 +81,10 @@ const formats = {
   },
 } satisfies Record<string, Format>;
 
-/** A client gets a token for 30 s, and uses it for some time after it has asked. The server must never see an expired token. */
+/**
+ * A client gets a token for 30 s, and uses it for some time after it has asked. The server must
+ * never see an expired token.
+ */
 function tokens({ after, isPast }: Format, useMs: number): Protocol {
   const server = createMachine({
     types: { events: {} as { type: string; token: string } },

@@ -9,7 +9,10 @@ interface Journal {
   readonly flushes: number;
 }
 
-/** A journal that never forgets, and is flushed every ten minutes. With `pollMs`, a second timer keeps firing. */
+/**
+ * A journal that never forgets, and is flushed every ten minutes. With `pollMs`, a second timer
+ * keeps firing.
+ */
 function chartOf(pollMs?: number) {
   const polling = pollMs && { after: { [pollMs]: { target: 'polling', reenter: true } } };
   return createMachine({

@@ -9,7 +9,8 @@ import { ZoneRun } from '../../../src/searches/zones/zone-run.ts';
 import { findMissingState, walkedStatesOf } from './comparison.ts';
 import { drawLivenessProtocol, type ZoneFeature } from './liveness-protocols.ts';
 
-// For other protocols: `ZONES_SEED=$RANDOM npm run test:slow -- zones/liveness`. Add `--silent=false` to see the counts.
+// For other protocols: `ZONES_SEED=$RANDOM npm run test:slow -- zones/liveness`. Add
+// `--silent=false` to see the counts.
 const firstSeed = Number(process.env.ZONES_SEED ?? 1);
 /** A protocol with more states is skipped. */
 const statesMax = 1000;

@@ -1,4 +1,7 @@
-/** Random protocols with liveness properties. Their counters are bounded, so a search in ticks can decide them too. */
+/**
+ * Random protocols with liveness properties. Their counters are bounded, so a search in ticks can
+ * decide them too.
+ */
 import { defineProtocol, monitor, strong, weak, type Protocol } from '#faultline';
 import { createMachine } from 'xstate';
 import type { Faults, Network, Time } from '../../../src/protocol/faults.ts';

@@ -14,7 +14,8 @@ import {
 } from './comparison.ts';
 import { comparedMs, drawZoneSketch, zoneProtocol, type ZoneSketch } from './random-protocols.ts';
 
-// For other protocols: `ZONES_SEED=$RANDOM npm run test:slow -- searches/zones`. Add `--silent=false` to see the counts.
+// For other protocols: `ZONES_SEED=$RANDOM npm run test:slow -- searches/zones`. Add
+// `--silent=false` to see the counts.
 const firstSeed = Number(process.env.ZONES_SEED ?? 1);
 /** A protocol with more states within its bounds is skipped. */
 const statesMax = 600;
@@ -22,7 +23,10 @@ const statesMax = 600;
 /** Counts an outcome. */
 type Note = (outcome: string) => void;
 
-/** Compares zones with the plain search on `count` random protocols, which have a time or a counter in each process. */
+/**
+ * Compares zones with the plain search on `count` random protocols, which have a time or a counter
+ * in each process.
+ */
 export function expectSameStates({
   kind,
   count,

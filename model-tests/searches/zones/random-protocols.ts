@@ -1,4 +1,7 @@
-/** Random protocols in which the processes `p` and `q` store, send and compare either times or counters. */
+/**
+ * Random protocols in which the processes `p` and `q` store, send and compare either times or
+ * counters.
+ */
 import { defineProtocol, monitor, role, type Protocol } from '#faultline';
 import { assign, createMachine, enqueueActions } from 'xstate';
 import { redis } from '../../../specs/servers/redis/role.ts';
@@ -11,7 +14,10 @@ import { comparisons, knowsId, rememberId, type Memory } from './user-helpers.ts
 /** The milliseconds up to which states are compared. */
 export const comparedMs = 4;
 
-/** The ids of a bounded protocol. Zones would keep a number with a limit of up to 16 as an ordinary number. */
+/**
+ * The ids of a bounded protocol. Zones would keep a number with a limit of up to 16 as an ordinary
+ * number.
+ */
 const idMin = 17;
 const idMax = 20;
 
@@ -127,7 +133,10 @@ interface Given {
   };
 }
 
-/** Zones have no horizon. This chart knows the start time, and stops time with an endless series of timeouts. */
+/**
+ * Zones have no horizon. This chart knows the start time, and stops time with an endless series of
+ * timeouts.
+ */
 const stopwatch = createMachine({
   context: () => ({ start: Date.now() }),
   initial: 'running',
@@ -137,7 +146,10 @@ const stopwatch = createMachine({
   },
 });
 
-/** Builds a protocol. A bounded one stops its time or its counters, so that exact zones come to an end. */
+/**
+ * Builds a protocol. A bounded one stops its time or its counters, so that exact zones come to an
+ * end.
+ */
 export function zoneProtocol(sketch: ZoneSketch, extent: 'bounded' | 'unbounded'): Protocol {
   const { kind, peer, tests } = sketch;
   const isTimed = kind === 'time';
@@ -259,7 +271,10 @@ export function zoneRole(sketch: ZoneSketch, id: 'p' | 'q', isBounded: boolean) 
   } as never);
 }
 
-/** The parameters of a transition. All transitions share their functions, because zones compile each closure anew. */
+/**
+ * The parameters of a transition. All transitions share their functions, because zones compile each
+ * closure anew.
+ */
 interface Step extends Move, Pick<ZoneSketch, 'kind' | 'peer' | 'creditsMax'> {
   readonly tick: number;
   readonly other: string;

@@ -1,4 +1,5 @@
-// This file has no 'use strict'. Each function is first true at 77, and would never be true in strict mode.
+// This file has no 'use strict'. Each function is first true at 77, and would never be true in
+// strict mode.
 const frozen = Object.freeze({ limit: 77 });
 
 module.exports = {

@@ -56,7 +56,10 @@ export function stamping(
   });
 }
 
-/** Processes with these states, each with a stored time and the stimulus `go`. They start in `first`. */
+/**
+ * Processes with these states, each with a stored time and the stimulus `go`. They start in
+ * `first`.
+ */
 export function timedStates(charts: Readonly<Record<string, object>>, more: object = {}): Protocol {
   const chartOf = (states: object) =>
     createMachine({ context: () => ({ stamp: Date.now() }), initial: 'first', states } as never);

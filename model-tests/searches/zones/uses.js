@@ -1,4 +1,5 @@
-// Ways in which code can look at a counter. Each function is false at first, and true for some later count.
+// Ways in which code can look at a counter. Each function is false at first, and true for some
+// later count.
 import { distance } from 'fastest-levenshtein';
 
 class Version {

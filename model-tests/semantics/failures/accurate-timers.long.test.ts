@@ -23,7 +23,10 @@ const worker = createMachine({
   },
 });
 
-/** The verdicts on a boss that gives a worker a job, at the start or later, and waits for the result. */
+/**
+ * The verdicts on a boss that gives a worker a job, at the start or later, and waits for the
+ * result.
+ */
 function verdicts(
   isLazy: boolean,
   options: CheckOptions,

@@ -81,7 +81,10 @@ function looking(
 
 const ageOf = ({ context }: Given) => Date.now() - context.since!;
 
-/** `go` stores three times in turn. Then `look` leads to `z` if the gaps between them and the present are bad, in ticks. */
+/**
+ * `go` stores three times in turn. Then `look` leads to `z` if the gaps between them and the
+ * present are bad, in ticks.
+ */
 function stamping(isBad: (gaps: number[]) => boolean) {
   const stamp = (key: string, target: string) => ({
     on: { go: { target, actions: assign({ [key]: () => Date.now() }) } },
@@ -308,7 +311,9 @@ describe('A call that reads more with an older time', () => {
 describe('A window of one tick between the thresholds of two times', () => {
   const isExpired = (view: View, id: string, ms = 90_000) =>
     view.process(id).now - (view.process(id).context.since as number) >= ms;
-  /** The server counts a lease from its start, and the holder from the time that `since` returns. */
+  /**
+   * The server counts a lease from its start, and the holder from the time that `since` returns.
+   */
   const granted = (since: (given: Given) => number, fields: Fields = {}, trustedMs = 90_000) =>
     protocolWith({
       roles: () => ({
@@ -389,7 +394,10 @@ describe('A window of one tick between the thresholds of two times', () => {
 describe('A message with a time', () => {
   const isFirst = ({ context, event }: Given) => event.at === context.first;
   const ping = send('server', (() => ({ type: 'ping', at: Date.now() })) as never);
-  /** After its first ping, `p` has one more ping in flight at a time. Only the answer to the first ping ends that. */
+  /**
+   * After its first ping, `p` has one more ping in flight at a time. Only the answer to the first
+   * ping ends that.
+   */
   function pinging(answered: string, fields: Fields = {}, fairness?: readonly object[]) {
     const p = chart({
       context: () => ({ first: Date.now() }),

@@ -68,7 +68,8 @@ describe('A state in which only faults and repairs are enabled', () => {
       properties: ({ deadlockFree }) => ({ ends: deadlockFree('never', { ends: () => false }) }),
     });
     const { properties, endStates, distinctStates } = checkSync(protocol, { keepGoing: true });
-    // Up, tired, down. A crash and a restart would lead on from "tired", but a crash is never guaranteed.
+    // Up, tired, down. A crash and a restart would lead on from "tired", but a crash is never
+    // guaranteed.
     expect([distinctStates, endStates]).toEqual([3, 1]);
     expect(properties[0]?.trace?.steps.map(({ label }) => label)).toEqual(['timeout 1 at starter']);
   });

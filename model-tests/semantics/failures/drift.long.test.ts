@@ -68,9 +68,9 @@ describe('A clock that is off by at most one tick', () => {
       faults: { drift: { ticks: 1 } },
       roles: () => ({ sleeper: role(sleeper) }),
     });
-    // Each pair is how far the lowest and the highest possible offset are from the bounds, followed by the numbers of
-    // ticks that can be left. 0 0: 2, 1, 0; 1 0: 0; 0 1: 2, 1, 0; 0 2: 2, 1, 0; 1 1: 0.
-    // Once awake, only the pair is left, until time has passed.
+    // Each pair is how far the lowest and the highest possible offset are from the bounds, followed
+    // by the numbers of ticks that can be left. 0 0: 2, 1, 0; 1 0: 0; 0 1: 2, 1, 0; 0 2: 2, 1, 0; 1
+    // 1: 0. Once awake, only the pair is left, until time has passed.
     expect(checkSync(nap).distinctStates).toBe(3 + 1 + 3 + 3 + 1 + 5);
   });
 });

@@ -1,4 +1,6 @@
-/** Checks a protocol with each of the interpreters that implement the rules for ready-made servers. */
+/**
+ * Checks a protocol with each of the interpreters that implement the rules for ready-made servers.
+ */
 import { checkSync, modelOf, program, type Protocol } from 'faultline';
 import { expectNoViolation } from 'faultline/testing';
 import { expect } from 'vitest';
@@ -6,7 +8,10 @@ import { ZoneRun } from '../../../src/searches/zones/zone-run.ts';
 import { naiveSearch } from '../../compared-with/naive-checker/naive-search.ts';
 import { withDiagrams } from '../../searches/symbolic/comparison.ts';
 
-/** The verdict of the plain search. The reference interpreter and decision diagrams must have the same states. */
+/**
+ * The verdict of the plain search. The reference interpreter and decision diagrams must have the
+ * same states.
+ */
 export async function verdictOn(protocol: Protocol) {
   const result = checkSync(protocol, { search: 'breadth-first', keepGoing: true });
   expect(naiveSearch(protocol, Infinity)).toMatchObject({

@@ -19,7 +19,10 @@ import { traceOfLink } from '../../../src/traces/files/trace-link.ts';
 import { naiveSearch } from '../../compared-with/naive-checker/naive-search.ts';
 import { restartOf, twoRequests, withClient } from './restarting-clients.ts';
 
-/** A request, a pause in milliseconds, the name of a client that must finish first, or null to await one more message. */
+/**
+ * A request, a pause in milliseconds, the name of a client that must finish first, or null to await
+ * one more message.
+ */
 type Step = object | number | string | null;
 type Heard = { readonly heard: readonly string[] };
 
@@ -61,7 +64,10 @@ function client(steps: readonly Step[], followers: readonly string[]) {
   );
 }
 
-/** Every list of replies with which the clients can finish. The reference interpreter must have the same states. */
+/**
+ * Every list of replies with which the clients can finish. The reference interpreter must have the
+ * same states.
+ */
 function outcomesOf(
   server: Role,
   clients: Record<string, readonly Step[]>,
@@ -212,7 +218,10 @@ describe('A compaction of etcd', () => {
   const put = (name: string) => ({ kind: 'put', key: ['k', name], value: 1 }) as const;
   const watchFrom = (startRevision: number) => ({ type: 'watch', under: ['k'], startRevision });
 
-  /** A client that watches, then writes twice, and must learn of both keys. Its watch is open before the first write. */
+  /**
+   * A client that watches, then writes twice, and must learn of both keys. Its watch is open before
+   * the first write.
+   */
   function verdictOn(onCanceled: object, more: object = {}, server = etcd({ compactions: 1 })) {
     const learn = (namesIn: (event: EventData) => readonly string[]) =>
       assign(({ context, event }: { context: Heard; event: EventData }) => ({

@@ -56,8 +56,8 @@ describe('Crashes', () => {
       'crash writer during stimulus go at writer, message 1 and 2 sent, 1 write made',
       'deliver decide writer → reader',
     ]);
-    // Nothing written and nothing sent; the promise written and any subset of the two messages sent; or both
-    // written and any subset except both messages.
+    // Nothing written and nothing sent; the promise written and any subset of the two messages
+    // sent; or both written and any subset except both messages.
     const cuts = enabledAfter(writerAndReader(cut)).filter((label) => label.includes('during'));
     expect(cuts).toHaveLength(1 + 4 + 3);
   });

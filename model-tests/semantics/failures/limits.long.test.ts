@@ -2,7 +2,9 @@ import { broadcast, checkSync, defineProtocol, processIds, role, type Sent } fro
 import { expect, it } from 'vitest';
 import { setup } from 'xstate';
 
-/** A process that broadcasts a message to `count` others on a stimulus, and may crash while it does. */
+/**
+ * A process that broadcasts a message to `count` others on a stimulus, and may crash while it does.
+ */
 function announcement(count: number) {
   const listener = setup({}).createMachine({});
   const speaker = setup({

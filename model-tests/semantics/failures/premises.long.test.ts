@@ -115,7 +115,8 @@ describe('unlessFault', () => {
   });
 
   it.each(allFaultKinds)('still checks a property if the fault %s has no limit', (kind) => {
-    // Endless copies would pile up in any other network, and so would the messages of a restarted sender.
+    // Endless copies would pile up in any other network, and so would the messages of a restarted
+    // sender.
     const declared = { network: { order: 'set' } };
     const options = JSON.parse(
       JSON.stringify(withFault[kind]).replaceAll(/("max"|"amnesia"):1/g, '$1:"unbounded"'),

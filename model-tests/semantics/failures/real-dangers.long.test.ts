@@ -1,4 +1,7 @@
-/** The dangers of real servers that a role has with its default options: late requests, lost writes and ending sessions. */
+/**
+ * The dangers of real servers that a role has with its default options: late requests, lost writes
+ * and ending sessions.
+ */
 import {
   checkSync,
   defineProtocol,
@@ -29,7 +32,10 @@ const command = (...args: (string | number)[]) => ({ type: 'command', args });
 const timed = { timeouts: 'timed', tick: 1000, delayMax: 1 } as const;
 const earlier = (protocol: Protocol) => withServerVersion(protocol, 'beforeLateRequests');
 
-/** A client that writes in its first life. Its second life reads twice, and must not see the write only the second time. */
+/**
+ * A client that writes in its first life. Its second life reads twice, and must not see the write
+ * only the second time.
+ */
 function readingTwice(
   server: Role,
   [write, read]: readonly [object, object],
@@ -320,7 +326,10 @@ describe('A session of 6 s with delays of up to 1 s', () => {
     await expect(amongPrograms(waiting(8000))).resolves.toBeUndefined();
   });
 
-  /** A client that looks at its clock each second, and trusts its lease unless it has stalled for longer. */
+  /**
+   * A client that looks at its clock each second, and trusts its lease unless it has stalled for
+   * longer.
+   */
   function trusting(stallMs: number, pauses: number, heartbeatMs?: number) {
     const note = assign({ noted: () => Date.now() });
     const isFresh = ({ context }: { context: { noted: number } }) =>
@@ -378,7 +387,10 @@ describe('A session of 6 s with delays of up to 1 s', () => {
 describe('A lock server of the user', () => {
   const restOf = (event: object) => (event as { rest: string[] }).rest;
 
-  /** Each life of the client sends `acquire` along a route, or nothing. Only an expiry frees the lock. */
+  /**
+   * Each life of the client sends `acquire` along a route, or nothing. Only an expiry frees the
+   * lock.
+   */
   function locking(
     routes: readonly [readonly string[], readonly string[]],
     timeouts: Time['timeouts'],

@@ -2,7 +2,9 @@ import { defineProtocol, role, send, type Faults, type Protocol, type Time } fro
 import type { EventData, Role } from '#faultline/internal';
 import { createMachine } from 'xstate';
 
-/** A small protocol with a ready-made server and a client, which must never reach its state `wrong`. */
+/**
+ * A small protocol with a ready-made server and a client, which must never reach its state `wrong`.
+ */
 export function withClient(server: Role, client: object, faults: Faults, time?: Time): Protocol {
   return defineProtocol({
     id: 'restarts',
@@ -25,7 +27,10 @@ type Test = (event: EventData) => boolean;
 const sendAll = (requests: readonly object[]) =>
   requests.map((one) => send('server', one as EventData));
 
-/** A client that sends some requests at its first start, and others after a restart. Then it must not get certain messages. */
+/**
+ * A client that sends some requests at its first start, and others after a restart. Then it must
+ * not get certain messages.
+ */
 export const twoLives = (first: readonly object[], second: readonly object[], isWrong: Test) => ({
   context: ({ input }: { input: { recovered?: object } }) => ({
     hasRun: true,
@@ -51,7 +56,10 @@ export const twoLives = (first: readonly object[], second: readonly object[], is
   },
 });
 
-/** A client that sends a request, waits for its reply and some more milliseconds, and sends another one. */
+/**
+ * A client that sends a request, waits for its reply and some more milliseconds, and sends another
+ * one.
+ */
 export const twoRequests = (first: object, second: object, isWrong: Test, waitMs = 0) => ({
   context: { hasRun: true },
   initial: 'writing',

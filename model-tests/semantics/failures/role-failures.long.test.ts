@@ -120,7 +120,8 @@ describe('The option "failures"', () => {
     const counts = [false, true].map(
       (symmetry) => checkSync({ ...protocol, properties: {} }, { symmetry }).distinctStates,
     );
-    // 13 states of the workers, counting which have restarted (8 up to symmetry), each with 2 of the monitor.
+    // 13 states of the workers, counting which have restarted (8 up to symmetry), each with 2 of
+    // the monitor.
     expect(counts).toEqual([13 * 2, 8 * 2]);
   });
 

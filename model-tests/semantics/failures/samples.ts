@@ -56,8 +56,8 @@ const readerChart = setup({
 });
 
 /**
- * Two processes. In one step, the writer makes a promise durable, sends the promise, sends a decision, and makes the
- * decision durable. The reader receives both.
+ * Two processes. In one step, the writer makes a promise durable, sends the promise, sends a
+ * decision, and makes the decision durable. The reader receives both.
  */
 export function writerAndReader({ network, faults, time }: Failing): Protocol {
   return defineProtocol({

@@ -42,7 +42,10 @@ const crash = restartOf('server');
 
 const earlier = (protocol: Protocol) => withServerVersion(protocol, 'beforeCrashes');
 
-/** The verdict on which the plain search, the reference interpreter, decision diagrams and zones agree. */
+/**
+ * The verdict on which the plain search, the reference interpreter, decision diagrams and zones
+ * agree.
+ */
 async function verdictOn(protocol: Protocol) {
   const result = checkSync(protocol, { search: 'breadth-first', keepGoing: true });
   expect(findingsOf(result)).toEqual(naiveSearch(protocol, Infinity));
@@ -76,7 +79,10 @@ function collecting(requests: readonly object[]) {
   );
 }
 
-/** A protocol that is violated if the client has got certain messages while the server is up and nothing is in flight. */
+/**
+ * A protocol that is violated if the client has got certain messages while the server is up and
+ * nothing is in flight.
+ */
 function ending(
   server: Role,
   [own, others = []]: readonly (readonly object[])[],
@@ -96,7 +102,9 @@ function ending(
   });
 }
 
-/** The same as {@link verdictOn}, for a property that zones can't read because it counts messages. */
+/**
+ * The same as {@link verdictOn}, for a property that zones can't read because it counts messages.
+ */
 function plainVerdictOn(protocol: Protocol) {
   const result = checkSync(protocol, { search: 'breadth-first', keepGoing: true });
   expect(findingsOf(result)).toEqual(naiveSearch(protocol, Infinity));
@@ -186,7 +194,10 @@ describe.each([false, true])('With cutsBroadcast %s, the crash of a server', (cu
 });
 
 describe('After the crash of a server, a watch', () => {
-  /** The client watches, and then writes. The reply to the write shows that the watch was set before it. */
+  /**
+   * The client watches, and then writes. The reply to the write shows that the watch was set before
+   * it.
+   */
   const watching = (requests: readonly object[], isEvent: (type: string) => boolean) => {
     const [first, second] = requests;
     const chart = {

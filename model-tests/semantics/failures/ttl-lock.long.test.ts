@@ -4,7 +4,10 @@ import { ttlLock } from './ttl-lock.ts';
 
 const timed = { timeouts: 'timed', tick: 10, delayMax: 1 } as const;
 
-/** The verdict on mutual exclusion, the number of distinct states, and the steps of a shortest counterexample. */
+/**
+ * The verdict on mutual exclusion, the number of distinct states, and the steps of a shortest
+ * counterexample.
+ */
 function mutexOf(options: Parameters<typeof checkSync>[1]) {
   const { properties, distinctStates } = checkSync(ttlLock, { ...options, keepGoing: true });
   const [mutex, bothDone] = properties;

@@ -51,7 +51,8 @@ describe.each([
     });
   });
 
-  // Three clocks with 2 offsets each: 1 + 3 * 2 starts with one error, and 3 * 4 more with two. Half ticks give 4 offsets each.
+  // Three clocks with 2 offsets each: 1 + 3 * 2 starts with one error, and 3 * 4 more with two.
+  // Half ticks give 4 offsets each.
   it.each([
     { errors: 0, tick: 1000, starts: 1 },
     { errors: 1, tick: 1000, starts: 7 },

@@ -53,7 +53,10 @@ export function quorumLease(faults: Faults) {
   });
 }
 
-/** A single node frees a lease after a margin. Its clock must be ahead by more than the margin to do harm. */
+/**
+ * A single node frees a lease after a margin. Its clock must be ahead by more than the margin to do
+ * harm.
+ */
 export function marginLease(marginMs: number, faults: Faults) {
   const until = 1_350_000_002_000;
   const server = createMachine({

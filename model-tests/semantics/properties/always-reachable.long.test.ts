@@ -26,7 +26,10 @@ interface Variant {
   readonly failingTerm?: number;
 }
 
-/** A candidate needs a new term for each attempt, and the constraint allows three. It can lose its key from term 2 on. */
+/**
+ * A candidate needs a new term for each attempt, and the constraint allows three. It can lose its
+ * key from term 2 on.
+ */
 function election({ isKeyNeeded = false, lastTerm = Infinity, failingTerm }: Variant): Protocol {
   const chart = setup({
     types: { context: {} as { term: number; hasKey: boolean } },

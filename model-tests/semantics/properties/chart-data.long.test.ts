@@ -23,7 +23,10 @@ import {
   type AnyStateMachine,
 } from 'xstate';
 
-/** One process with this chart, which must never be in the state `bad`, and one that ignores all messages. */
+/**
+ * One process with this chart, which must never be in the state `bad`, and one that ignores all
+ * messages.
+ */
 function neverBad(chart: AnyStateMachine, options: object = { stimuli: ['go'] }): Protocol {
   return defineProtocol({
     id: 'data',

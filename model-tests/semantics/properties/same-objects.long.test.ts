@@ -50,7 +50,10 @@ function never(
 
 const searches = [{}, { search: 'auto' }, { symbolic: true }] as const;
 
-/** The length of the counterexample, on which all searches agree. Walks, files and links must confirm it. */
+/**
+ * The length of the counterexample, on which all searches agree. Walks, files and links must
+ * confirm it.
+ */
 async function stepsToBug(protocol: Protocol): Promise<number | undefined> {
   const results = await Promise.all(searches.map((options) => check(protocol, options)));
   expect(new Set(results.map(({ verdict }) => verdict)).size).toBe(1);

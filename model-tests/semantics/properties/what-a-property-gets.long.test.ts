@@ -305,7 +305,8 @@ describe('ticksUntil', () => {
     ).p?.[1];
 
   it('tells of the first of the timers that share a delay', () => {
-    // The door's timer is due after three ticks and two other timeouts, and the lamp's a tick later.
+    // The door's timer is due after three ticks and two other timeouts, and the lamp's a tick
+    // later.
     expect([stepsUntil('patience', 3), stepsUntil('patience', 0)]).toEqual([0, 5]);
     expect(stepsUntil('patience in lamp.on', 0)).toBe(7);
   });

@@ -24,7 +24,10 @@ const gets = (process: string, event: EventData): Log => [{ process, kind: 'stim
 const fires = (process: string, timer: string): Log => [{ process, kind: 'timer', timer }];
 const starts = (process: string): Log => [{ process, kind: 'started' }];
 
-/** The first event without an explanation, and the violated properties. Kinds that never occur are unlogged, as in `validate`. */
+/**
+ * The first event without an explanation, and the violated properties. Kinds that never occur are
+ * unlogged, as in `validate`.
+ */
 function follow(protocol: Protocol, log: Log, choices: ModelChoices = {}, isUnordered = false) {
   const model = modelForLogs(protocol, choices);
   const kinds = ['timer', 'stimulus', 'observed', 'received'] as const;

@@ -15,8 +15,8 @@ describe('The charts of the other specs as live actors', () => {
 });
 
 /**
- * Transitions that need more processes, a failure or an option are taken only in larger sizes. In its first states,
- * `large`, `five` and `full` take the same ones as `medium`, with more data.
+ * Transitions that need more processes, a failure or an option are taken only in larger sizes. In
+ * its first states, `large`, `five` and `full` take the same ones as `medium`, with more data.
  */
 const otherSizes = everySpec.flatMap((protocol) =>
   Object.keys(protocol.sizes)

@@ -72,7 +72,10 @@ it("doesn't blame a disk that has the chart's durable data", async () => {
   expect(failure.split('\n')[1]).toBe('It doesn\'t run the timer "100". The chart runs "100".');
 });
 
-/** Tests a process that counts requests, and answers each with a fixed `ack` and an `ack` of the count. */
+/**
+ * Tests a process that counts requests, and answers each with a fixed `ack` and an `ack` of the
+ * count.
+ */
 function counterFailureOf(bug: 'unsaved' | 'one ack' | 'deaf after a restart'): Promise<string> {
   const counter = createMachine({
     context: ({ input }) => ({

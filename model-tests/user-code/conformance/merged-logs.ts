@@ -27,7 +27,10 @@ export interface Alarm {
   readonly violated?: readonly string[];
 }
 
-/** Merges logs of random runs in random orders, and returns the alarms that the log in its own order doesn't give. */
+/**
+ * Merges logs of random runs in random orders, and returns the alarms that the log in its own order
+ * doesn't give.
+ */
 export function falseAlarms(
   protocol: Protocol,
   choices: ModelChoices,

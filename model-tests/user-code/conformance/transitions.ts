@@ -3,8 +3,8 @@ import { expectConforms, liveActor } from '../../../src/testing/index.ts';
 import { everySpec } from '../../support/every-spec.ts';
 
 /**
- * The roles whose live actors take fewer transitions than the search. They may take more, because each event also
- * arrives twice.
+ * The roles whose live actors take fewer transitions than the search. They may take more, because
+ * each event also arrives twice.
  */
 export async function rolesThatTakeFewer(protocol: Protocol): Promise<readonly string[]> {
   const taken = await transitionsTaken(protocol);

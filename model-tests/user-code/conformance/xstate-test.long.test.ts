@@ -53,7 +53,8 @@ describe.each(roles)(
   },
 );
 
-// `model-tests/model-based/` tests these three protocols in smaller models, and the others in this size.
+// `model-tests/model-based/` tests these three protocols in smaller models, and the others in this
+// size.
 const larger: readonly Protocol[] = [raft, lamportClocks, vectorClocks];
 
 describe.each(roles.filter(({ protocol }) => larger.includes(protocol)))(
@@ -88,8 +89,9 @@ function implement<Bug extends string>(
 }
 
 /**
- * Lets `@xstate/test` search the steps of a process, and drive an implementation along its shortest paths.
- * `@xstate/test` can't search the chart alone, because the other processes decide which messages can arrive.
+ * Lets `@xstate/test` search the steps of a process, and drive an implementation along its shortest
+ * paths. `@xstate/test` can't search the chart alone, because the other processes decide which
+ * messages can arrive.
  *
  * @returns How many distinct steps were tested.
  */

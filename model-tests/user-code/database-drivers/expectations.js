@@ -13,7 +13,10 @@ const timeMaxMs = 300_000;
 /** Options for a test that is about the systematic schedules alone. */
 export const brief = { runs: 0, freeRuns: 0 };
 
-/** Resolves to the error of a test that fails in some schedule, after checking that the schedule repeats it. */
+/**
+ * Resolves to the error of a test that fails in some schedule, after checking that the schedule
+ * repeats it.
+ */
 export async function expectRace(test, says, options = {}) {
   const failure = (more) =>
     expectEveryInterleaving(test, { timeMaxMs, ...options, ...more }).then(
@@ -45,7 +48,10 @@ export function twice(run, job) {
   return Promise.all(['ada', 'eve'].map((name) => run(name, () => job(name))));
 }
 
-/** Checks that two `racy` increments lose an update, and that two `safe` ones don't, also if a task is killed. */
+/**
+ * Checks that two `racy` increments lose an update, and that two `safe` ones don't, also if a task
+ * is killed.
+ */
 export async function expectLostUpdate({ reset, read, racy, safe }) {
   const test = (increment) => async (world) => {
     await reset();
@@ -60,7 +66,10 @@ export async function expectLostUpdate({ reset, read, racy, safe }) {
   return message;
 }
 
-/** Resolves to the result of a search with one task, which sleeps for an hour between `before` and `after`. */
+/**
+ * Resolves to the result of a search with one task, which sleeps for an hour between `before` and
+ * `after`.
+ */
 export function resultAfterJump(before, after) {
   const task = async () => {
     await before();

@@ -1,4 +1,5 @@
-// Compares the search with a bare Promise.all and with all orders, on seeded random programs of two tasks.
+// Compares the search with a bare Promise.all and with all orders, on seeded random programs of two
+// tasks.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import pg from 'pg';
@@ -26,8 +27,8 @@ let onNotification;
 listener.on('notification', ({ payload }) => onNotification(payload));
 
 /**
- * For each operation: its code, and its model. That is a list of atomic actions, which change a state and the task's own
- * part of it. `me.seen` lists what a task has observed.
+ * For each operation: its code, and its model. That is a list of atomic actions, which change a
+ * state and the task's own part of it. `me.seen` lists what a task has observed.
  */
 const operations = {
   read: {
@@ -127,7 +128,10 @@ async function runProgram(program, start) {
   return outcomeOf(rows[0].n, rows[0].claims, tasks);
 }
 
-/** The outcomes of the model with up to this many preemptions. One inside an operation, or a slow reply, counts as two. */
+/**
+ * The outcomes of the model with up to this many preemptions. One inside an operation, or a slow
+ * reply, counts as two.
+ */
 function modelOutcomes(program, preemptionsMax) {
   const actions = program.tasks.map((task) =>
     task.flatMap((name) =>
@@ -179,7 +183,8 @@ for (let seed = 0; seed < 10; seed += 1) {
     // One connection keeps its order, so only the runs of one task after the other are certain.
     assert.deepEqual(unseen(modelOutcomes(program, program.isShared ? 0 : 2)), [], 'missed');
 
-    // Both sides are samples. An outcome of one run in ten escapes four searches once in ten million times.
+    // Both sides are samples. An outcome of one run in ten escapes four searches once in ten
+    // million times.
     let missed = unseen(await frequentOutcomes(program, 30));
     for (let again = 0; again < 3 && missed.length > 0; again += 1) {
       await search();

@@ -23,7 +23,10 @@ const isWanted = (file: string) => join(here, file).includes(normalize(wanted));
 const data = temporaryFolder();
 const stops: (() => Promise<void>)[] = [];
 
-/** Starts a server, if one of these programs exists, with a free port and an empty folder. Returns the port. */
+/**
+ * Starts a server, if one of these programs exists, with a free port and an empty folder. Returns
+ * the port.
+ */
 async function start(
   programs: readonly string[],
   argsFor: (port: number, folder: string) => readonly string[],
@@ -74,7 +77,10 @@ async function installMysql(folder: string): Promise<void> {
   await promisify(execFile)(mysqld, args);
 }
 
-/** For each server: its tests, and how to start it. That resolves to the variables that the tests read. */
+/**
+ * For each server: its tests, and how to start it. That resolves to the variables that the tests
+ * read.
+ */
 const servers = {
   PostgreSQL: {
     files: [
@@ -204,7 +210,8 @@ for (const file of testFiles.filter((one) => !listed.includes(one))) {
 }
 
 try {
-  // An overloaded server answers so late that a search takes its delay for a lock. So only two groups run at once.
+  // An overloaded server answers so late that a search takes its delay for a lock. So only two
+  // groups run at once.
   const groups = [testHooks, ...Object.entries(servers).map((one) => () => testServer(one))];
   const runGroups = async () => {
     for (let group; (group = groups.shift());) await group();

@@ -4,7 +4,10 @@ import { vectorClockMonitors } from 'faultline/specs/vector-clocks';
 import { expectNoViolation } from 'faultline/testing';
 import { describe, expect, it } from 'vitest';
 
-/** Three processes that stamp their messages. `next` gives the clock of an event, which may be a receipt. */
+/**
+ * Three processes that stamp their messages. `next` gives the clock of an event, which may be a
+ * receipt.
+ */
 function runs<Clock>(
   monitors: typeof clockMonitors,
   zero: Clock,

@@ -23,7 +23,10 @@ const pathIn = (message: string) => /path: '(.*?)'/.exec(message)![1]!;
 
 type Wait = (host: ProgramHost) => Promise<unknown>;
 
-/** A node sells its last seat after a wait. Unless it reserves the seat first, two orders can both get it. */
+/**
+ * A node sells its last seat after a wait. Unless it reserves the seat first, two orders can both
+ * get it.
+ */
 const selling = (wait: Wait, reserves = false) =>
   twoNodes((host) => {
     let isTaken = false;
@@ -226,7 +229,8 @@ describe('Clocks differ without timed', () => {
   });
 
   it('in their speed', async () => {
-    // Each node waits a second for its own stopwatch. The one that began first should be done first.
+    // Each node waits a second for its own stopwatch. The one that began first should be done
+    // first.
     const protocol = twoNodes(({ send, peers }) => {
       let isBad = false;
       const isOver = () => performance.now() >= 1000;

@@ -99,12 +99,17 @@ interface Workload {
   readonly clientCount: number;
   /** The share of calls that get no answer. Half of them take effect, some of these much later. */
   readonly lost: number;
-  /** The share of calls whose effect the server forgets. Without any, the history is linearizable. */
+  /**
+   * The share of calls whose effect the server forgets. Without any, the history is linearizable.
+   */
   readonly forgotten?: number;
   readonly valuesMax?: number;
 }
 
-/** Simulates clients of a service. Returns the history after each answer, and all calls with their times. */
+/**
+ * Simulates clients of a service. Returns the history after each answer, and all calls with their
+ * times.
+ */
 export function simulate({ object, calls }: Service, workload: Workload) {
   const { seed, callCount, clientCount, lost, forgotten = 0, valuesMax = Infinity } = workload;
   const random = new Random(seed);

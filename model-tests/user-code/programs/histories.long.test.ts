@@ -10,7 +10,9 @@ import {
   type TimedCall,
 } from './histories.fixture.ts';
 
-/** Tries every order of every subset, by the times of the calls. It shares no code with the search. */
+/**
+ * Tries every order of every subset, by the times of the calls. It shares no code with the search.
+ */
 function isLinearizable(
   { object }: Service,
   calls: readonly TimedCall[],

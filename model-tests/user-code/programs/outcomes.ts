@@ -34,7 +34,10 @@ type Flags = { readonly isBad?: boolean; readonly isDone?: boolean };
 /** A state may leave out the flags that it never sets. */
 const flagsOf = (context: Flags) => ({ isBad: false, isDone: false, ...context });
 
-/** Two processes, `node1` and `node2`. No state may have `isBad`. With `isLive`, both must end with `isDone`. */
+/**
+ * Two processes, `node1` and `node2`. No state may have `isBad`. With `isLive`, both must end with
+ * `isDone`.
+ */
 export function twoNodes(start: StartNode, options: ProgramOptions & { isLive?: boolean } = {}) {
   const { isLive = false, ...own } = options;
   return defineProtocol({

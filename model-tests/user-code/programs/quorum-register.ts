@@ -95,7 +95,10 @@ export function registerClient(options: ClientOptions) {
   };
 }
 
-/** Sends a request to all replicas, with one retry, and resolves with the replies of the first majority. */
+/**
+ * Sends a request to all replicas, with one retry, and resolves with the replies of the first
+ * majority.
+ */
 function askQuorum({ replicas, request, bug }: ClientOptions, body: Request): Promise<unknown[]> {
   const replies = new Map<string, unknown>();
   return new Promise((resolve, reject) => {

@@ -1,4 +1,7 @@
-/** The bugs that a {@link RaftServer} can have. Each breaks a safety property in figure 3 of the paper. */
+/**
+ * The bugs that a {@link RaftServer} can have. Each breaks a safety property in figure 3 of the
+ * paper.
+ */
 export const raftBugs = [
   'commits-old-term',
   'vote-not-saved',
@@ -59,7 +62,8 @@ const heartbeatMs = 50;
 const batchEntriesMax = 2;
 
 /**
- * A Raft server in ordinary code, with global timers and `Math.random`. It is correct unless it is given a `bug`.
+ * A Raft server in ordinary code, with global timers and `Math.random`. It is correct unless it is
+ * given a `bug`.
  *
  * Source: Ongaro & Ousterhout 2014, figure 2. Log indexes count from 1, as in the paper.
  */
@@ -190,7 +194,8 @@ export class RaftServer {
     const isMatch = prevIndex <= this.log.length && this.#termAt(prevIndex) === prevTerm;
     if (!isMatch) return this.#refuseEntries(leader, request);
 
-    // Only a conflict may remove entries: a delayed request can lack some that are already acknowledged.
+    // Only a conflict may remove entries: a delayed request can lack some that are already
+    // acknowledged.
     if (this.#hasBug('truncates-on-stale-append')) this.log.splice(prevIndex);
     const firstNew = entries.findIndex(({ term }, at) => this.log[prevIndex + at]?.term !== term);
     if (firstNew >= 0) this.log.splice(prevIndex + firstNew, Infinity, ...entries.slice(firstNew));

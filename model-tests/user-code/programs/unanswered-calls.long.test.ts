@@ -133,7 +133,10 @@ describe('Programs whose calls get no answer', () => {
 describe('A chart whose calls get no answer', () => {
   const observed = (event: AnyEventObject) => event;
 
-  /** The client puts 12 values without an answer, and then gets a list. With `isLate`, it may first wait, and get a wrong list. */
+  /**
+   * The client puts 12 values without an answer, and then gets a list. With `isLate`, it may first
+   * wait, and get a wrong list.
+   */
   function protocolWith(service: Service, answer: unknown, isLate = false) {
     const get = (got: unknown) =>
       enqueueActions(({ enqueue }) => {

@@ -1,4 +1,5 @@
-// Races across an `await` that is no step, and functions that were saved before the scheduler could wrap them.
+// Races across an `await` that is no step, and functions that were saved before the scheduler could
+// wrap them.
 import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, describe, expect, it, vi } from 'vitest';
@@ -6,7 +7,10 @@ import type { World } from '../../../src/testing/index.ts';
 import { search, type Test } from './search.ts';
 
 describe('A race in memory', () => {
-  /** The tasks reach their updates after different numbers of steps, so a bare `Promise.all` never overlaps them. */
+  /**
+   * The tasks reach their updates after different numbers of steps, so a bare `Promise.all` never
+   * overlaps them.
+   */
   function updating(makeUpdate: (counter: { n: number }) => () => Promise<void>): Test {
     return async ({ run, call }) => {
       const counter = { n: 0 };

@@ -1,4 +1,5 @@
-// Prints the observations of a script. Its arguments: "import", "require" or "none"; and "faked" to fake Date before that.
+// Prints the observations of a script. Its arguments: "import", "require" or "none"; and "faked" to
+// fake Date before that.
 import { createRequire } from 'node:module';
 import { mock } from 'node:test';
 import { observeGlobals, runEachKind } from './observe-globals.fixture.cjs';

@@ -1,4 +1,5 @@
-// Describes how dates, timers and random numbers behave. The description must not depend on whether Faultline is loaded.
+// Describes how dates, timers and random numbers behave. The description must not depend on whether
+// Faultline is loaded.
 const crypto = require('node:crypto');
 const timers = require('node:timers');
 const { format, inspect, isDeepStrictEqual, promisify } = require('node:util');
@@ -27,7 +28,8 @@ exports.observeGlobals = () => {
       format('%s %O %j', date, date, date, { date }),
       date.constructor === Date,
       date instanceof Date,
-      // Recent versions of Node trust a fake date's own `constructor` only if it is the built-in `Date`.
+      // Recent versions of Node trust a fake date's own `constructor` only if it is the built-in
+      // `Date`.
       Object.hasOwn(date, 'constructor') || isDeepStrictEqual(date, early),
     ]),
     functions: places.map(([holder, name]) => {
@@ -77,7 +79,10 @@ exports.runEachKind = async (testing, { defineProtocol, program, role }, { creat
   }
 };
 
-/** Observes the globals during and after each kind of fake. `mocks` is `vi` or `jest`, and `run` is called under fake timers, too. */
+/**
+ * Observes the globals during and after each kind of fake. `mocks` is `vi` or `jest`, and `run` is
+ * called under fake timers, too.
+ */
 exports.observeFakes = async (mocks, expect, run) => {
   const seen = [];
   const observe = () => seen.push(exports.observeGlobals());

@@ -20,7 +20,8 @@ describe('Causal broadcast', () => {
     expect(Object.fromEntries(steps)).toEqual({
       // One process broadcasts twice, and the second message arrives first.
       canHoldForSender: 3,
-      // One process broadcasts, another receives the message and broadcasts, and the third receives that answer.
+      // One process broadcasts, another receives the message and broadcasts, and the third receives
+      // that answer.
       canHoldForOther: 4,
       // Two processes broadcast.
       canDifferInOrder: 2,

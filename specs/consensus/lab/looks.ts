@@ -20,11 +20,13 @@ export function valueCell(text: string, isSettled: boolean): LookCells['items'][
 }
 
 /**
- * Names the commands of a run a, b, c, … in the order in which leaders got them. A model names a command after the
- * server that gets it, to keep the state space small, so different entries would look alike.
+ * Names the commands of a run a, b, c, … in the order in which leaders got them. A model names a
+ * command after the server that gets it, to keep the state space small, so different entries would
+ * look alike.
  *
  * @param request - The type of the stimulus with which a client sends a command.
- * @param logOf - The log of a process. Entries are the same command if they are equal and have the same index.
+ * @param logOf - The log of a process. Entries are the same command if they are equal and have the
+ *   same index.
  * @returns The name of an entry at an index; undefined if no client has sent it.
  */
 export function commandNames<View, Entry>(
@@ -71,7 +73,8 @@ export function numberLook(name: string, number: number): ProcessLook {
 }
 
 /**
- * Why a process refuses the message that it has just received, if that is from an older term, ballot or epoch: `1 < 2`.
+ * Why a process refuses the message that it has just received, if that is from an older term,
+ * ballot or epoch: `1 < 2`.
  *
  * @param field - The field of the message with its number.
  * @param own - The number that the process has reached.

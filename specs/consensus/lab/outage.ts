@@ -20,8 +20,9 @@ interface Quorum {
 }
 
 /**
- * Says why no process can collect a new majority: too many voters are down or frozen, or a partition is in the way. The
- * words stay true if earlier votes still complete an attempt, or if a mutation gets along without a majority.
+ * Says why no process can collect a new majority: too many voters are down or frozen, or a
+ * partition is in the way. The words stay true if earlier votes still complete an attempt, or if a
+ * mutation gets along without a majority.
  */
 export function missingMajority(
   view: { reaches(from: ProcessId, to: ProcessId): boolean },

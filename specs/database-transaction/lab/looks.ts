@@ -8,7 +8,10 @@ import {
 } from '../../two-phase-commit/lab/looks.ts';
 import type { roles } from '../spec.ts';
 
-/** A coordinator stands for a replicated group, whose log has the decision. A shard shows who wrote its versions. */
+/**
+ * A coordinator stands for a replicated group, whose log has the decision. A shard shows who wrote
+ * its versions.
+ */
 export const looks: LooksOf<typeof roles> = {
   coordinator: (coordinator, _, run) => {
     const { participants, yes, decision } = coordinator.context;

@@ -68,8 +68,9 @@ describe('A mutation of a distributed transaction', () => {
       parameters: { transactions: 2, shards: 1, leaderChanges: 1 },
       network: { order: 'set', duplication: { max: 1 } },
     });
-    // Two transactions begin. The shard receives a prepare, its yes arrives, and the commit is replicated. The shard's
-    // leader is lost, and the next one gives the lock to the other transaction. Then the prepare is delivered again.
+    // Two transactions begin. The shard receives a prepare, its yes arrives, and the commit is
+    // replicated. The shard's leader is lost, and the next one gives the lock to the other
+    // transaction. Then the prepare is delivered again.
     const steps = 2 + 3 + 2 + 2;
     expect([properties[0]?.verdict, properties[0]?.trace?.steps.length]).toEqual([
       'violated',

@@ -11,9 +11,11 @@ describe('A distributed transaction', () => {
       canAbort: 1 + 1 + 1 + 2,
       // Begin; prepare and log entry of each shard; the leader is lost.
       canWaitForLeader: 1 + 2 * 2 + 1,
-      // As canCommit, but the first leader is lost while it requests votes, and the next one is elected and starts again.
+      // As canCommit, but the first leader is lost while it requests votes, and the next one is
+      // elected and starts again.
       canCommitAfterLoss: 10 + 2,
-      // The leader is lost when it requests votes; then prepare and log entry of one shard, which asks forever.
+      // The leader is lost when it requests votes; then prepare and log entry of one shard, which
+      // asks forever.
       neverBlocksWithoutMajority: 1 + 2 + 2,
     });
   });

@@ -2,7 +2,9 @@ import type { LooksOf, SentencesOf } from '#faultline';
 import { clientSentences, etcdLook, leaseLink, serverSentences } from '../../servers/etcd/looks.ts';
 import type { roles } from '../spec.ts';
 
-/** etcd shows the keys of the candidates. Each candidate has its own hue, and a line for its lease. */
+/**
+ * etcd shows the keys of the candidates. Each candidate has its own hue, and a line for its lease.
+ */
 export const looks: LooksOf<typeof roles> = {
   server: ({ context: { store } }) => etcdLook(store, { under: ['election'], icon: 'crown' }),
   candidate: (candidate, view) => {

@@ -2,7 +2,10 @@ import type { LooksOf, SentencesOf } from '#faultline';
 import { clientSentences, etcdLook, leaseLink, serverSentences } from '../../servers/etcd/looks.ts';
 import type { roles } from '../spec.ts';
 
-/** The keys have the hue of the keeper, whose lease they hang on. etcd and the keeper each count the lease down. */
+/**
+ * The keys have the hue of the keeper, whose lease they hang on. etcd and the keeper each count the
+ * lease down.
+ */
 export const looks: LooksOf<typeof roles> = {
   server: ({ context: { store } }) => ({
     ...etcdLook(store),

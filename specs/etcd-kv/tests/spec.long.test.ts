@@ -20,7 +20,8 @@ describe('A mutation of the keys and leases of etcd', () => {
 describe('The keys and leases of etcd', () => {
   it('have witnesses of the expected lengths', () => {
     expectLengths(etcdKv, 'tiny', {
-      // To get a lease: the grant and its answer. Then a put and its transaction; a revoke and its delivery.
+      // To get a lease: the grant and its answer. Then a put and its transaction; a revoke and its
+      // delivery.
       canGoTogether: 2 + 2 + 2,
       // The same and the answer, while the transaction is still in flight.
       canBeRefused: 2 + 1 + 3,

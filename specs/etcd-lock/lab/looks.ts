@@ -5,7 +5,10 @@ import type { roles } from '../spec.ts';
 
 type View = ViewOf<typeof roles>;
 
-/** etcd shows the keys that wait for the lock. Each client has its own hue, and a line for its lease. */
+/**
+ * etcd shows the keys that wait for the lock. Each client has its own hue, and a line for its
+ * lease.
+ */
 export const looks: LooksOf<typeof roles> = {
   server: ({ context: { store } }, _, { last }) => ({
     ...etcdLook(store, { under: ['lock'], icon: 'padlock' }),
@@ -34,7 +37,10 @@ export function file(view: View, run: RunSoFar<View>): SharedResource {
   return { name: 'file', usedBy: holders.map(({ id }) => id), ...fileContents(writes) };
 }
 
-/** The write of the protected key that etcd handles in a step. Its value is the revision of the writer's lock. */
+/**
+ * The write of the protected key that etcd handles in a step. Its value is the revision of the
+ * writer's lock.
+ */
 function writeIn(
   step: RunSoFar<View>['steps'][number],
 ): (FileWrite & { readonly isAccepted: boolean }) | undefined {

@@ -13,7 +13,8 @@ describe('An etcd lock', () => {
   });
 
   it('satisfies its properties with retries and with compacted revisions', () => {
-    // A holder writes and unlocks while another client sends its watch request, whose first revision is compacted.
+    // A holder writes and unlocks while another client sends its watch request, whose first
+    // revision is compacted.
     const parameters = { expiries: 0, retries: 1, compactions: 1 };
     const { verdict, coverage } = checkSync(etcdLock, { parameters });
     expect(verdict).toBe('holds');

@@ -9,16 +9,20 @@ import { expectLengths } from '../../../model-tests/support/lengths.ts';
 describe('An etcd watch', () => {
   it('has witnesses of the expected lengths', () => {
     expectLengths(etcdWatch, 'tiny', {
-      // To read: the range request and its answer. Disconnect; both watches arrive; a write and its transaction.
+      // To read: the range request and its answer. Disconnect; both watches arrive; a write and its
+      // transaction.
       canResume: 2 + 1 + 2 + 2,
-      // Read; two writes and their transactions, with an answer; the first is compacted; the watch arrives.
+      // Read; two writes and their transactions, with an answer; the first is compacted; the watch
+      // arrives.
       canBeCanceled: 2 + 2 * 2 + 1 + 1 + 1,
       // The same; the watch is canceled; the range request.
       canMissMiddle: 9 + 1 + 1,
-      // A key is changed and read; the watch; the answer to the writer; a change to another key; a progress notification.
+      // A key is changed and read; the watch; the answer to the writer; a change to another key; a
+      // progress notification.
       canBeTakenFurther: 2 + 2 + 1 + 1 + 2 + 1,
     });
-    // Read and watch; three writes and their transactions, with two answers; a slow watcher, and a compaction.
+    // Read and watch; three writes and their transactions, with two answers; a slow watcher, and a
+    // compaction.
     expectLengths(etcdWatch, 'lagging', { canBeTooSlow: 2 + 1 + 3 * 2 + 2 + 3 });
   });
 

@@ -9,7 +9,8 @@ describe('A mutation of an etcd watch', () => {
       'resume-at-last': 2 + 2 + 1 + 2 + 1,
       // Read; a write and its transaction; disconnect; both watches arrive.
       'resume-at-now': 2 + 2 + 1 + 2,
-      // Read; two writes, the first of which is compacted; the watch, which is canceled; the next one.
+      // Read; two writes, the first of which is compacted; the watch, which is canceled; the next
+      // one.
       'skip-compacted': 2 + 5 + 1 + 2 + 1,
       // Read; a write and its transaction; the watch.
       'list-then-watch-0': 2 + 2 + 1,

@@ -1,5 +1,5 @@
-// Two workers share a recurring job. A worker locks the job's row with a timestamp, and refreshes the
-// timestamp every minute. After five minutes without a refresh, the other worker may take over.
+// Two workers share a recurring job. A worker locks the job's row with a timestamp, and refreshes
+// the timestamp every minute. After five minutes without a refresh, the other worker may take over.
 // Bug: a worker resumes after a long pause, and refreshes or releases its successor's lock.
 // Fix: each update requires the timestamp that the worker wrote last, as a fencing token.
 // Report: the review of #917 in the lion-reader project.

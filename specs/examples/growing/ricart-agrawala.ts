@@ -1,8 +1,10 @@
 // A node draws a ticket, and enters the critical section once both peers have given permission.
 // A peer with a lower ticket defers its permission until it has left the critical section.
-// Planted bug: each node counts its own tickets, so a late request can outrank a node that is inside.
+// Planted bug: each node counts its own tickets, so a late request can outrank a node that is
+// inside.
 // Fix: a new ticket exceeds every ticket that the node has received.
-// Source: Ricart & Agrawala, "An Optimal Algorithm for Mutual Exclusion in Computer Networks", 1981.
+// Source: Ricart & Agrawala, "An Optimal Algorithm for Mutual Exclusion in Computer
+// Networks", 1981.
 import { boolean, broadcast, defineProtocol, processIds, reply, role } from 'faultline';
 import type { Received, Sent } from 'faultline';
 import { assign, enqueueActions, setup } from 'xstate';

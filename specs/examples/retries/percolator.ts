@@ -1,7 +1,7 @@
-// A Percolator transaction with pessimistic locks, as in TiKV. The client locks every key, prewrites
-// every key, and then commits the primary key, `key1`. When another transaction meets a lock, the
-// locked key asks the primary key for the outcome. The primary key rolls back unless it has
-// committed. The network may duplicate any message, any number of times.
+// A Percolator transaction with pessimistic locks, as in TiKV. The client locks every key,
+// prewrites every key, and then commits the primary key, `key1`. When another transaction meets a
+// lock, the locked key asks the primary key for the outcome. The primary key rolls back unless it
+// has committed. The network may duplicate any message, any number of times.
 // Bug: the primary key's rollback record is collapsed (deleted), and a late `lock` revives the
 // transaction. The transaction commits, but an old `status` rolls back a secondary key.
 // Fix: a rollback record that `cleanup` writes on the primary key is protected from collapsing.

@@ -1,6 +1,6 @@
-// Bug: cancelling the half-open trial call doesn't give back the trial permit. Run: the backend degrades,
-// threshold calls in a row fail, the breaker opens and cools down, and the trial call is cancelled.
-// No call is ever admitted again. Fix: release the permit on cancellation.
+// Bug: cancelling the half-open trial call doesn't give back the trial permit. Run: the backend
+// degrades, threshold calls in a row fail, the breaker opens and cools down, and the trial call is
+// cancelled. No call is ever admitted again. Fix: release the permit on cancellation.
 import { boolean, defineProtocol, integer, reply, role, send } from 'faultline';
 import { assign, createMachine } from 'xstate';
 

@@ -20,13 +20,14 @@ const allHold = Object.fromEntries([...promises, ...possibilities].map((name) =>
 describe('Lamport clocks', () => {
   it('has witnesses of the expected lengths', () => {
     expectLengths(lamportClocks, 'tiny', {
-      // In each of two rounds of two processes: want, request, acknowledgement, exit. Every release except the last is
-      // followed by a message on the same channel, so it has to be received.
+      // In each of two rounds of two processes: want, request, acknowledgement, exit. Every release
+      // except the last is followed by a message on the same channel, so it has to be received.
       canFinish: 2 * 2 * 4 + 3,
       // Both want to enter; the request and the acknowledgement of the first.
       canQueue: 2 + 2,
       canTie: 2,
-      // One process wants to enter, is acknowledged, enters, leaves and wants to enter again. The other wants to enter at 2.
+      // One process wants to enter, is acknowledged, enters, leaves and wants to enter again. The
+      // other wants to enter at 2.
       canDifferUnrelated: 1 + 2 + 1 + 1 + 1,
     });
   });
@@ -39,8 +40,9 @@ describe('Lamport clocks', () => {
 });
 
 describe('A mutation of Lamport clocks', () => {
-  // Here, a process enters in the step that allows it. The other lengths come from a model written without charts, where
-  // entering is a separate step: one more for each of the two processes that are inside.
+  // Here, a process enters in the step that allows it. The other lengths come from a model written
+  // without charts, where entering is a separate step: one more for each of the two processes that
+  // are inside.
   it.each([
     { mutation: 'no-ack-wait', steps: 2, finer: 4 },
     { mutation: 'no-tie-break', steps: 6, finer: 8 },

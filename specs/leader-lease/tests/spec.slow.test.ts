@@ -7,7 +7,10 @@ import { caughtBy } from '../../../model-tests/support/caught.ts';
 import { lengthsOfMutations } from '../../../model-tests/support/lengths.ts';
 
 describe('A single leader', () => {
-  /** The verdict on `singleLeader`, the steps of a shortest counterexample, and the verdict on `epochUnique`. */
+  /**
+   * The verdict on `singleLeader`, the steps of a shortest counterexample, and the verdict on
+   * `epochUnique`.
+   */
   function singleLeaderIn(parameters: Readonly<Record<string, unknown>>) {
     const { properties } = checkSync(leaderLease, { parameters });
     const found = (name: string) => properties.find((property) => property.name === name);
@@ -70,9 +73,11 @@ describe('A lease of 12 s', () => {
 describe('A mutation of a leader lease', () => {
   it('takes the expected numbers of steps', () => {
     expect(lengthsOfMutations(leaderLease)).toEqual({
-      // Three steps to lead; 4 ticks; the timeout, which is ignored; the lease expires; the other candidate leads.
+      // Three steps to lead; 4 ticks; the timeout, which is ignored; the lease expires; the other
+      // candidate leads.
       'ignores-deadline': 3 + 4 + 2 + 3,
-      // Three steps to lead, within 2 ticks; 2 more, and the lease expires; the other candidate leads.
+      // Three steps to lead, within 2 ticks; 2 more, and the lease expires; the other candidate
+      // leads.
       'deadline-from-reply': 3 + 5 + 3,
       // Three steps to lead, and step down; the other candidate is refused in each tick.
       'no-expiry': 3 + 1 + 5 + 6,
@@ -80,8 +85,8 @@ describe('A mutation of a leader lease', () => {
       'no-margin': 3 + 5 + 3,
       // The same, but in one of the ticks, the store's clock moves by two.
       'clock-lag-no-margin': 3 + 4 + 3,
-      // Lead, act and step down; 4 ticks, and the lease expires; the other candidate leads and acts; both writes arrive,
-      // the last one first.
+      // Lead, act and step down; 4 ticks, and the lease expires; the other candidate leads and
+      // acts; both writes arrive, the last one first.
       'no-fence': 3 + 2 + 5 + 3 + 1 + 2,
       // Lead, and step down; 4 ticks, and the lease expires; the other candidate leads.
       'epoch-not-incremented': 3 + 1 + 5 + 3,

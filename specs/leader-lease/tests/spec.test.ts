@@ -5,7 +5,8 @@ import { expectLengths } from '../../../model-tests/support/lengths.ts';
 describe('A leader lease', () => {
   it('has witnesses of the expected lengths', () => {
     expectLengths(leaderLease, 'tiny', {
-      // Stand, acquire and granted, to lead; step down; 4 ticks, and the lease expires; the other candidate leads.
+      // Stand, acquire and granted, to lead; step down; 4 ticks, and the lease expires; the other
+      // candidate leads.
       canLeadInTurn: 3 + 1 + 5 + 3,
       // Three steps to lead; renew, and its delivery.
       canRenew: 3 + 2,

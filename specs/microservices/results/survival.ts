@@ -1,6 +1,9 @@
 import type { Survival } from '../../../model-tests/support/survival.ts';
 
-/** What a saga under a lock with fencing tokens survives, according to Garcia-Molina & Salem 1987, and Kleppmann 2016. */
+/**
+ * What a saga under a lock with fencing tokens survives, according to Garcia-Molina & Salem 1987,
+ * and Kleppmann 2016.
+ */
 export const survival: Survival = {
   flags: '--size tiny',
   rows: {

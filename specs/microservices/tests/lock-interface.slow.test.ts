@@ -29,8 +29,9 @@ interface Next {
 }
 
 /**
- * Any lock with fencing tokens, seen from outside. It has one holder at a time, with increasing tokens, and becomes
- * free when it expires or is released. A queue passes it on in one step. Some tokens are never used.
+ * Any lock with fencing tokens, seen from outside. It has one holder at a time, with increasing
+ * tokens, and becomes free when it expires or is released. A queue passes it on in one step. Some
+ * tokens are never used.
  *
  * Source: Kleppmann 2016, "Making the lock safe with fencing".
  */
@@ -157,8 +158,8 @@ const zookeeper = propertiesFor<typeof zookeeperRoles>().refines(
   bounds,
 );
 
-// The client with the oldest key has the lock, whether or not it knows. Deleting a key also takes a revision, and a
-// new store has the revision 1.
+// The client with the oldest key has the lock, whether or not it knows. Deleting a key also takes a
+// revision, and a new store has the revision 1.
 const etcd = propertiesFor<typeof etcdRoles>().refines(
   says,
   lockInterface,

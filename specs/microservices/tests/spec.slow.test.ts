@@ -138,7 +138,8 @@ describe('A bug of workers, with services that store less', () => {
   });
 
   it('lets a step take effect twice if a worker starts again: restart-from-zero', () => {
-    // A lock that does not expire passes to the next worker only after the saga, when no step is left.
+    // A lock that does not expire passes to the next worker only after the saga, when no step is
+    // left.
     const lasting = { parameters: { expires: false } };
     const twice = chartsOf('exec-not-idempotent');
     expect(verdictOn('exactlyOnceEffect', [twice], lasting)[0]).toBe('holds');
@@ -171,7 +172,8 @@ describe('A worker that keeps its first fencing token', () => {
     },
   );
 
-  // Otherwise the worker would get the lock and be refused repeatedly, and fencing tokens would grow without bound.
+  // Otherwise the worker would get the lock and be refused repeatedly, and fencing tokens would
+  // grow without bound.
   const lasting: Charts = {
     lock: (chart) =>
       alterChart(chart, {

@@ -3,7 +3,10 @@ import { commandNames, numberLook, outdated, votesOf } from '../../consensus/lab
 import { missingMajority } from '../../consensus/lab/outage.ts';
 import type { roles } from '../spec.ts';
 
-/** A replica has the hue of its ballot. A slot is dashed while it is only accepted, and solid once it is known to be chosen. */
+/**
+ * A replica has the hue of its ballot. A slot is dashed while it is only accepted, and solid once
+ * it is known to be chosen.
+ */
 export const looks: LooksOf<typeof roles> = {
   replica: (replica, _, run) => {
     const { promised, accepted, granted, replicas, log, noOp } = replica.context;

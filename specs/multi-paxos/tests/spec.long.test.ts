@@ -33,11 +33,13 @@ describe('Multi-Paxos', () => {
       canTakeOver: phase1 + 1 + phase1,
       // A command is accepted; the next leader takes it over, and another command is accepted.
       canShare: phase1 + 2 + phase1 + 2,
-      // Only the second of two commands is accepted. A leader that learns only of that one fills the first slot with a no-op.
+      // Only the second of two commands is accepted. A leader that learns only of that one fills
+      // the first slot with a no-op.
       canFillGap: phase1 + 3 + phase1 + 1,
       canPipeline: phase1 + 3,
     });
-    // Two elections; the second leader takes over the write. The write and the read are each accepted in their own slot.
+    // Two elections; the second leader takes over the write. The write and the read are each
+    // accepted in their own slot.
     expectLengths(multiPaxos, 'clients', { canRead: phase1 + 1 + phase1 + 1 + 2 + 2 });
   });
 
@@ -107,7 +109,8 @@ describe('Multi-Paxos', () => {
   it('satisfies its properties if a leader starts two elections', () => {
     const result = checkSync(multiPaxos, { parameters: { slots: 1, ballots: 3 } });
     expect(result.verdict).toBe('holds');
-    // Two elections with a command each. The first leader is deposed and tries again, and its prepare arrives.
+    // Two elections with a command each. The first leader is deposed and tries again, and its
+    // prepare arrives.
     const choice = result.properties.find(({ name }) => name === 'canChoose');
     expect(choice?.trace?.steps.length).toBe(4 + 4 + 3);
     const { items } = result.coverage;

@@ -15,7 +15,10 @@ import { isChosen, type Votes } from '../votes.ts';
 
 type View = ViewOf<typeof roles>;
 
-/** Everything has the hue of its ballot. A loop goes around the acceptors of a ballot, so that majorities overlap. */
+/**
+ * Everything has the hue of its ballot. A loop goes around the acceptors of a ballot, so that
+ * majorities overlap.
+ */
 export const looks: LooksOf<typeof roles> = {
   proposer: (proposer, _, run) => {
     const { ballot, ballots, value, adopted, promised, acceptors } = proposer.context;
@@ -36,7 +39,8 @@ export const looks: LooksOf<typeof roles> = {
       loops: ballots.flatMap((one) => loopsOf(one, run, acceptors, one === ballot)),
     };
   },
-  // An acceptor follows the ballot of its last promise. It may have accepted its value in an earlier one.
+  // An acceptor follows the ballot of its last promise. It may have accepted its value in an
+  // earlier one.
   acceptor: ({ context: { promised, accepted } }, _, run) => ({
     shape: 'disc',
     state: '',
@@ -56,7 +60,10 @@ export const looks: LooksOf<typeof roles> = {
   }),
 };
 
-/** The majority that has accepted a ballot or else, while the ballot is current, the acceptors that have joined it. */
+/**
+ * The majority that has accepted a ballot or else, while the ballot is current, the acceptors that
+ * have joined it.
+ */
 function loopsOf(
   ballot: number,
   run: RunSoFar<View>,

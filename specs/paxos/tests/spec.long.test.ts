@@ -14,7 +14,8 @@ describe('Paxos', () => {
       canAdopt: phase1 + 1 + phase1,
       // One acceptor accepts, and so does another that has promised to the second proposer.
       canSplit: phase1 + 1 + phase1 + 1,
-      // The second proposer starts, and all acceptors receive its prepare before the first one's proposal.
+      // The second proposer starts, and all acceptors receive its prepare before the first one's
+      // proposal.
       canDuel: phase1 + 1 + 3,
       // A crash, a restart, and then as in canLearn.
       canRecover: 2 + phase1 + 2 + 2,
@@ -22,7 +23,8 @@ describe('Paxos', () => {
   });
 
   it('violates agreement if an acceptor loses its durable data', () => {
-    // As with data that is never written: two acceptors promise and accept twice, and one crashes and restarts.
+    // As with data that is never written: two acceptors promise and accept twice, and one crashes
+    // and restarts.
     const chosenTwice = 2 * (phase1 + 2) + 2;
     expectLengths(paxos, 'amnesic', {
       agreement: chosenTwice,

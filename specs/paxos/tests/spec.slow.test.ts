@@ -86,9 +86,10 @@ describe('Paxos', () => {
 });
 
 describe('A mutation of Paxos', () => {
-  // In another model, these mutations take 20, 20, 21, 21 and 16 steps. There, broadcasting a proposal is a step, a crash
-  // and its restart are one step, and a violation requires that two values are learned, which takes two messages each.
-  // In a model with a single step for all promises and a step for each proposal, adopt-lowest takes 17.
+  // In another model, these mutations take 20, 20, 21, 21 and 16 steps. There, broadcasting a
+  // proposal is a step, a crash and its restart are one step, and a violation requires that two
+  // values are learned, which takes two messages each. In a model with a single step for all
+  // promises and a step for each proposal, adopt-lowest takes 17.
   it.each([
     { name: 'no-adopt', steps: 20 - 2 - 2 * 2 },
     { name: 'accept-below-promise', steps: 20 - 2 - 2 * 2 },
@@ -106,7 +107,8 @@ describe('A mutation of Paxos', () => {
   it('violates safeProposals earlier than agreement: no-adopt', () => {
     const { properties } = checkSync(paxos, { mutation: 'no-adopt', keepGoing: true });
     const steps = properties.map(({ name, trace }) => [name, trace?.steps.length] as const);
-    // Two values are chosen after 14 steps. The second is proposed before two acceptors have accepted it.
+    // Two values are chosen after 14 steps. The second is proposed before two acceptors have
+    // accepted it.
     expect(Object.fromEntries(steps)).toMatchObject({ agreement: 14, safeProposals: 12 });
   });
 

@@ -27,8 +27,8 @@ export function isWithinBounds(view: View): boolean {
 }
 
 /**
- * A server that starts elections again and again without being heard skips terms. These terms are not explored, because
- * nothing happens in them.
+ * A server that starts elections again and again without being heard skips terms. These terms are
+ * not explored, because nothing happens in them.
  */
 function skipsNoTerm(view: View): boolean {
   const [newest = 0, second = newest] = view
@@ -38,7 +38,10 @@ function skipsNoTerm(view: View): boolean {
   return second >= newest - 1;
 }
 
-/** The number of entries that clients asked for: all except no-ops and those that complete a joint membership. */
+/**
+ * The number of entries that clients asked for: all except no-ops and those that complete a joint
+ * membership.
+ */
 function requestsIn(log: FullLog): number {
   const unasked = log.filter((entry, at) => {
     const before = membershipsOf({ log: log.slice(0, at), members: [] });

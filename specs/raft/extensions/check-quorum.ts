@@ -9,8 +9,8 @@ import { fullTypes, withoutStates } from './state.ts';
 import { fairness, leadersIn, reachesMajority } from './timing.ts';
 
 /**
- * A leader that steps down if no majority has replied for an election timeout. Until then, it ignores candidates,
- * and so do its followers: see `stickiness.ts`.
+ * A leader that steps down if no majority has replied for an election timeout. Until then, it
+ * ignores candidates, and so do its followers: see `stickiness.ts`.
  *
  * Source: Ongaro 2014, §6.2 and §4.2.3.
  * Differs: it checks once in each election timeout, so it can take almost two of them to step down.
@@ -60,7 +60,9 @@ export const rules = fullTypes
 
 /** The new field of a server's context. */
 export interface CheckQuorumState {
-  /** For a leader: the servers that have replied since its last check, in the order of `servers`. */
+  /**
+   * For a leader: the servers that have replied since its last check, in the order of `servers`.
+   */
   readonly repliedBy?: readonly ProcessId[];
 }
 

@@ -8,7 +8,8 @@ import type { FullChart } from './server.ts';
 import { fullTypes, withoutStates, type FullLog } from './state.ts';
 
 /**
- * A leader that responds to its client. The monitor `linearizable` sees the request and the response.
+ * A leader that responds to its client. The monitor `linearizable` sees the request and the
+ * response.
  *
  * Source: Ongaro & Ousterhout 2014, figure 2, "Leaders", and §8.
  */

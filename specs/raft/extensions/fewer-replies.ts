@@ -8,9 +8,10 @@ import { ready } from './state.ts';
 /**
  * A server that sends fewer replies than figure 2.
  *
- * It acknowledges only entries that it has stored, which matters with delayed writes. The leader sends the others again.
- * It also leaves out replies without information, which would multiply the states: refusals of old terms, unless it
- * `answersStale`, and the acknowledgment of index 0, unless its leader checks its quorum.
+ * It acknowledges only entries that it has stored, which matters with delayed writes. The leader
+ * sends the others again. It also leaves out replies without information, which would multiply the
+ * states: refusals of old terms, unless it `answersStale`, and the acknowledgment of index 0,
+ * unless its leader checks its quorum.
  */
 function withFewerReplies(chart: FullChart): FullChart {
   const core = rulesOf(chart);
@@ -36,7 +37,10 @@ export const parameters = {
   stale: boolean({ says: 'whether servers reply to requests of old terms' }),
 };
 
-/** Whether servers refuse old terms. A leader that ignores candidates learns of a newer term only from these refusals. */
+/**
+ * Whether servers refuse old terms. A leader that ignores candidates learns of a newer term only
+ * from these refusals.
+ */
 export const answersStale = ({ stale, checkQuorum }: Given) => stale || checkQuorum;
 
 /** The rules of figure 2 that a model leaves out. */

@@ -13,8 +13,9 @@ import {
 } from './state.ts';
 
 /**
- * A server whose writes reach the disk with a delay. Its input says what has to wait for the disk. The waits
- * to send and to count are in `full-log.ts`, and the wait to acknowledge is in `fewer-replies.ts`.
+ * A server whose writes reach the disk with a delay. Its input says what has to wait for the disk.
+ * The waits to send and to count are in `full-log.ts`, and the wait to acknowledge is in
+ * `fewer-replies.ts`.
  *
  * Source: Vanlightly, RaftFsync.tla; Ongaro 2014, §10.2.1.
  */
@@ -59,8 +60,9 @@ export const differencesFor = (given: Given) => [
 ];
 
 /**
- * Two safe ways to write to disk. A leader that sends only entries on its disk can count its own copy immediately. A
- * leader that sends entries immediately, so that all disks work in parallel, has to wait before it counts its own copy.
+ * Two safe ways to write to disk. A leader that sends only entries on its disk can count its own
+ * copy immediately. A leader that sends entries immediately, so that all disks work in parallel,
+ * has to wait before it counts its own copy.
  */
 const waitsWhere = {
   'before-sending': { toAnswer: true, toSend: true, toCount: false },

@@ -9,8 +9,9 @@ import { ready, stored } from './state.ts';
 import type { FullAppendEntries, FullLog, FullPersistent, FullServer } from './state.ts';
 
 /**
- * A server whose log can begin with a snapshot, end with entries that aren't on disk, and change the membership. These
- * three extensions change the same rules of replication, so they share this version of them.
+ * A server whose log can begin with a snapshot, end with entries that aren't on disk, and change
+ * the membership. These three extensions change the same rules of replication, so they share this
+ * version of them.
  */
 export function replicatingFullLog(chart: FullChart): FullChart {
   return chart.provide({
@@ -50,8 +51,8 @@ export function replicatingFullLog(chart: FullChart): FullChart {
 }
 
 /**
- * The next message for a server: the next entry, a heartbeat if that entry must reach the disk first, or the snapshot if
- * that entry or the term before it was discarded.
+ * The next message for a server: the next entry, a heartbeat if that entry must reach the disk
+ * first, or the snapshot if that entry or the term before it was discarded.
  */
 export function nextEntryFor(
   context: FullServer,
@@ -86,7 +87,10 @@ export function fullCommittable(leader: FullServer): number {
   return committable(leader, storedByQuorum(leader));
 }
 
-/** The highest index that a majority of each membership has stored. The leader may have to wait for its own disk. */
+/**
+ * The highest index that a majority of each membership has stored. The leader may have to wait for
+ * its own disk.
+ */
 function storedByQuorum(leader: FullServer): number {
   const { id, servers, commitIndex, matchIndex } = leader;
   const storedBy = (server: ProcessId) =>

@@ -7,9 +7,9 @@ import type { FullChart } from './server.ts';
 import { fullTypes, withoutStates } from './state.ts';
 
 /**
- * A leader that answers reads without any message while it has a lease. The lease begins when the leader asks for the
- * confirmation of a read, and is valid once a majority has confirmed. It builds on `reads.ts`,
- * `noop.ts` and `stickiness.ts`.
+ * A leader that answers reads without any message while it has a lease. The lease begins when the
+ * leader asks for the confirmation of a read, and is valid once a majority has confirmed. It builds
+ * on `reads.ts`, `noop.ts` and `stickiness.ts`.
  *
  * Source: Ongaro 2014, §6.4.1.
  * Differs: only the confirmations of a read renew the lease, not every heartbeat.
@@ -36,7 +36,10 @@ function withLeases(chart: FullChart): FullChart {
   });
 }
 
-/** A server with the shortest timeouts that leave room for a lease. Each further tick of a timer multiplies the states. */
+/**
+ * A server with the shortest timeouts that leave room for a lease. Each further tick of a timer
+ * multiplies the states.
+ */
 function withShortTimeouts(chart: FullChart): FullChart {
   return chart.provide({
     delays: { heartbeat: 100, retry: 100, lease: 100, electionMin: 200, electionTimeout: 200 },
@@ -64,7 +67,10 @@ export const rules = fullTypes
 
 /** The new field of a server's context. */
 export interface LeaseState {
-  /** For a leader: whether the time of its lease is running. A `revoked` lease stays so until the end of the term. */
+  /**
+   * For a leader: whether the time of its lease is running. A `revoked` lease stays so until the
+   * end of the term.
+   */
   readonly lease?: 'expired' | 'running' | 'revoked';
 }
 
@@ -97,7 +103,10 @@ export const sizeDescriptions = {
   leasing: 'lease reads and transfers, with any delay of messages',
 } satisfies Record<keyof typeof sizes, string>;
 
-/** Only a leader of a later term can break a lease, so the last leader gets none. With `reads`, the last leader reads, too. */
+/**
+ * Only a leader of a later term can break a lease, so the last leader gets none. With `reads`, the
+ * last leader reads, too.
+ */
 export function isWithinBounds(view: View): boolean {
   const { reads, terms } = view.parameters;
   const isBeforeLast = (term: number) => term < Math.max(terms, 2);

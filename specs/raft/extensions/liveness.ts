@@ -5,8 +5,9 @@ import { membersAtFirst } from './members.ts';
 import { candidateCount } from './membership.ts';
 import { leadersIn } from './timing.ts';
 
-// In the network of `model.ts`, a message never has to arrive. To ask whether Raft makes progress, this extension delivers
-// each message at most once, and assumes that a message which is sent again and again arrives in the end.
+// In the network of `model.ts`, a message never has to arrive. To ask whether Raft makes progress,
+// this extension delivers each message at most once, and assumes that a message which is sent again
+// and again arrives in the end.
 
 /** The option. */
 export const parameters = {
@@ -33,7 +34,10 @@ const isAtWork = (view: View) =>
       log.length > commitIndex && log.at(-1)?.term === currentTerm,
   );
 
-/** Whether elections and commits need other servers, so that lost messages matter. For lasting faults and real time, see `recovers`. */
+/**
+ * Whether elections and commits need other servers, so that lost messages matter. For lasting
+ * faults and real time, see `recovers`.
+ */
 const dependsOnOthers = (given: Given) =>
   given.once &&
   membersAtFirst(given) > 1 &&
@@ -44,8 +48,8 @@ const dependsOnOthers = (given: Given) =>
   given.isolations === 0;
 
 /**
- * Messages that are sent repeatedly arrive, candidates and leaders keep sending, paused servers resume, and writes reach
- * the disk. Servers don't have to start elections.
+ * Messages that are sent repeatedly arrive, candidates and leaders keep sending, paused servers
+ * resume, and writes reach the disk. Servers don't have to start elections.
  */
 const fair = [
   ...(['requestVote', 'vote', 'appendEntries', 'installSnapshot', 'appended'] as const).map(
@@ -60,7 +64,9 @@ const fair = [
 
 const { leadsTo } = propertiesFor<typeof roles>();
 
-/** The progress of a cluster whose timers can fire at any moment. OO is Ongaro & Ousterhout 2014. */
+/**
+ * The progress of a cluster whose timers can fire at any moment. OO is Ongaro & Ousterhout 2014.
+ */
 export const properties = {
   elects: leadsTo(
     'after a server starts an election, a leader is elected in the newest term, unless a candidate of that term crashes',
@@ -106,7 +112,8 @@ export function expectationsFor(given: Given) {
   return {
     // Candidates can split the vote again and again, and a pre-vote may get no reply.
     ...(once && ((prevote && terms > 1) || canSplit) && { elects: 'violated' as const }),
-    // A restarted candidate has a newer term. But it doesn't tell an older leader about it, unless `stale` is set.
+    // A restarted candidate has a newer term. But it doesn't tell an older leader about it, unless
+    // `stale` is set.
     ...(once &&
       !stale &&
       areSeveral &&

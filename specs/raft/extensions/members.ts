@@ -11,8 +11,8 @@ export function membersAtFirst(given: { servers: number; members: number }): num
 }
 
 /**
- * The members of the cluster according to a server: the latest membership in its log, committed or not. A joint
- * membership consists of two, the old and the new one, and both count.
+ * The members of the cluster according to a server: the latest membership in its log, committed or
+ * not. A joint membership consists of two, the old and the new one, and both count.
  *
  * Source: Ongaro 2014, §4.1 and §4.3.
  */
@@ -54,7 +54,10 @@ export function latestChange({ log }: Pick<FullServer, 'log'>): number {
   return log.findLastIndex((entry) => entry.members !== undefined) + 1;
 }
 
-/** Whether a server knows that the cluster doesn't need it: the latest membership is committed, and doesn't include it. */
+/**
+ * Whether a server knows that the cluster doesn't need it: the latest membership is committed, and
+ * doesn't include it.
+ */
 export function isOutside(context: FullServer): boolean {
   return latestChange(context) <= context.commitIndex && !membersOf(context).includes(context.id);
 }

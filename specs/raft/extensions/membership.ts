@@ -16,7 +16,8 @@ import { fullTypes, hasCommittedOwn, logWithNoop, withoutStates } from './state.
 import type { FullLog, FullServer } from './state.ts';
 
 /**
- * A leader that changes the members of the cluster: one at a time, or any number of them by joint consensus.
+ * A leader that changes the members of the cluster: one at a time, or any number of them by joint
+ * consensus.
  *
  * Source: Ongaro & Ousterhout 2014, §6; Ongaro 2014, §4.1 to §4.3.
  */
@@ -56,9 +57,10 @@ export function electingByMembers(chart: FullChart): FullChart {
 }
 
 /**
- * A server that starts no election while it knows that it isn't a member. Until its removal is committed, the cluster may
- * need it as a leader. It then appends a no-op, so that it commits the removal and steps down without a client's command.
- * It always grants votes and pre-votes, because it may have been added without knowing.
+ * A server that starts no election while it knows that it isn't a member. Until its removal is
+ * committed, the cluster may need it as a leader. It then appends a no-op, so that it commits the
+ * removal and steps down without a client's command. It always grants votes and pre-votes, because
+ * it may have been added without knowing.
  *
  * Source: Ongaro 2014, §4.2.2.
  */
@@ -216,7 +218,9 @@ const doMembersChange = ({ changes, joint, entries }: Given) => (changes || join
 export const canMembersChange = (given: Given) =>
   doMembersChange(given) && (given.joint || hasNoop(given) || given.entries > 1);
 
-/** How many servers can start an election. One that isn't a member at first has to be added before. */
+/**
+ * How many servers can start an election. One that isn't a member at first has to be added before.
+ */
 export function candidateCount(given: Given): number {
   const mayAll = canMembersChange(given) || given.rules === 'earlier';
   return Math.min(given.candidates, mayAll ? given.servers : membersAtFirst(given));
@@ -224,7 +228,10 @@ export function candidateCount(given: Given): number {
 
 const { invariant, reachable } = propertiesFor<typeof roles>();
 
-/** What membership changes guarantee, and situations that they can reach. OO is Ongaro & Ousterhout 2014. */
+/**
+ * What membership changes guarantee, and situations that they can reach. OO is Ongaro &
+ * Ousterhout 2014.
+ */
 export const properties = {
   leadersBelong: invariant(
     "no server leads while it knows that the committed membership doesn't include it",

@@ -7,8 +7,8 @@ import type { FullChart } from './server.ts';
 import { fullTypes, logWithNoop, withoutStates } from './state.ts';
 
 /**
- * A leader that begins its term with an empty entry. Committing that entry commits all older ones, without waiting for a
- * client's command.
+ * A leader that begins its term with an empty entry. Committing that entry commits all older ones,
+ * without waiting for a client's command.
  *
  * Source: Ongaro & Ousterhout 2014, §8; Ongaro 2014, §6.4.
  */
@@ -33,7 +33,10 @@ export const parameters = {
   noop: boolean({ says: 'whether a new leader appends an empty entry', group: 'Leadership' }),
 };
 
-/** Whether leaders append a no-op. Without one, a lease could seem safe only because no successor has room to commit. */
+/**
+ * Whether leaders append a no-op. Without one, a lease could seem safe only because no successor
+ * has room to commit.
+ */
 export function hasNoop({ noop, leases }: Given): boolean {
   return noop || leases;
 }

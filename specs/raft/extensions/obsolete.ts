@@ -21,7 +21,10 @@ export const sizeDescriptions = {
   full: '3 servers that all start elections, 3 terms, 2 entries, and any loss or duplication of messages',
 } satisfies Record<keyof typeof sizes, string>;
 
-/** Whether a search drops obsolete messages. Smaller models keep every message, as the TLA+ specification does. */
+/**
+ * Whether a search drops obsolete messages. Smaller models keep every message, as the TLA+
+ * specification does.
+ */
 export function dropsObsolete(given: Given): boolean {
   const { servers, stale, prevote, checkQuorum, amnesias } = given;
   const doOldOnesMatter = stale || prevote || checkQuorum || given.timed || amnesias > 0;
@@ -29,8 +32,9 @@ export function dropsObsolete(given: Given): boolean {
 }
 
 /**
- * Whether a message no longer matters to a server. Its term only grows, and within a term it votes once, and is a
- * candidate and a leader at most once. This is false with replies to old terms, with pre-votes, and after amnesia.
+ * Whether a message no longer matters to a server. Its term only grows, and within a term it votes
+ * once, and is a candidate and a leader at most once. This is false with replies to old terms, with
+ * pre-votes, and after amnesia.
  */
 export function isObsolete(server: FullServer, message: Received<FullMessage>): boolean {
   const { currentTerm, votedFor, votesGranted, matchIndex } = server;

@@ -19,13 +19,15 @@ import type { FullChart } from './server.ts';
 import { fullTypes, withoutStates } from './state.ts';
 
 /**
- * A server that asks before an election whether it would win it. In basic Raft, a server that is cut off raises its term
- * with every election that it tries. When it returns, that term deposes a working leader. With pre-votes, it raises its
- * term only after a majority has also stopped hearing from the leader.
+ * A server that asks before an election whether it would win it. In basic Raft, a server that is
+ * cut off raises its term with every election that it tries. When it returns, that term deposes a
+ * working leader. With pre-votes, it raises its term only after a majority has also stopped hearing
+ * from the leader.
  *
  * Source: Ongaro 2014, §9.6.
- * Differs: the request has the sender's current term, not the next one, and a receiver with an older term adopts it. Only
- * a server that asks for pre-votes itself grants one. A refusal gets no reply.
+ * Differs: the request has the sender's current term, not the next one, and a receiver with an
+ * older term adopts it. Only a server that asks for pre-votes itself grants one. A refusal gets no
+ * reply.
  */
 function withPreVote(chart: FullChart): FullChart {
   const election = chart.config.states?.follower?.after?.electionTimeout;
@@ -37,7 +39,8 @@ function withPreVote(chart: FullChart): FullChart {
       preCandidate: {
         entry: ['startPreVote', 'observePreVote', 'requestPreVotes'],
         on: {
-          // Only servers that have not heard from a leader for a while are in this state. Their grant binds them to nothing.
+          // Only servers that have not heard from a leader for a while are in this state. Their
+          // grant binds them to nothing.
           preVote: { guard: 'mayPreVote', actions: 'answerPreVote' },
           preVoted: { guard: 'isCurrent', actions: 'recordVote' },
         },
@@ -114,7 +117,10 @@ interface PreVoted {
   readonly term: number;
 }
 
-/** Observed: a server requests pre-votes, because it has not heard from a leader of this term for a while. */
+/**
+ * Observed: a server requests pre-votes, because it has not heard from a leader of this term for a
+ * while.
+ */
 interface Doubted {
   readonly type: 'doubted';
   readonly term: number;
@@ -182,9 +188,9 @@ export const sizeDescriptions = {
 } satisfies Record<keyof typeof sizes, string>;
 
 /**
- * A server needs no pre-votes for a term that isn't explored, and they matter only to servers that start elections.
- * Messages are checked only if there are pre-votes. Otherwise, the result can be reused for all states with the same
- * servers.
+ * A server needs no pre-votes for a term that isn't explored, and they matter only to servers that
+ * start elections. Messages are checked only if there are pre-votes. Otherwise, the result can be
+ * reused for all states with the same servers.
  */
 export function isWithinBounds(view: View): boolean {
   const { prevote, timed, terms, candidates } = view.parameters;
@@ -251,12 +257,16 @@ export const properties = {
 };
 
 /**
- * Only the newest term matters, because its servers ignore older ones. If one server rightly starts an election in a
- * term, a majority has stopped hearing from the previous leader. This holds for all candidates of that term.
+ * Only the newest term matters, because its servers ignore older ones. If one server rightly starts
+ * an election in a term, a majority has stopped hearing from the previous leader. This holds for
+ * all candidates of that term.
  */
 const doubts = observer<{
   readonly term: number;
-  /** The servers that have stopped hearing from the leader of this term, before the first election in the next one. */
+  /**
+   * The servers that have stopped hearing from the leader of this term, before the first election
+   * in the next one.
+   */
   readonly doubting: readonly ProcessId[];
 }>(
   { term: 0, doubting: [] },
@@ -288,7 +298,10 @@ export const monitors = {
   ),
 };
 
-/** Bugs in pre-votes. With most of them, a server can depose a leader that the others still hear from. */
+/**
+ * Bugs in pre-votes. With most of them, a server can depose a leader that the others still hear
+ * from.
+ */
 export const mutations = {
   'pre-vote-of-a-listener': {
     says: 'a server grants a pre-vote although it still hears from a leader',

@@ -11,7 +11,8 @@ import type { FullChart } from './server.ts';
 import { fullTypes, hasCommittedOwn, noReads, withoutStates } from './state.ts';
 
 /**
- * A leader that answers reads without a log entry. For each read, it asks the others whether it is still the leader.
+ * A leader that answers reads without a log entry. For each read, it asks the others whether it is
+ * still the leader.
  *
  * Source: Ongaro 2014, §6.4.
  * Differs: the confirmation names the read, so not every heartbeat counts.
@@ -84,7 +85,8 @@ export const rules = fullTypes
           );
         },
       }),
-      // The reply is everything the leader has applied by now, so also what was committed at the time of the request.
+      // The reply is everything the leader has applied by now, so also what was committed at the
+      // time of the request.
       observeRead: emit(({ context: { currentTerm, commitIndex } }) => {
         return { type: 'read', term: currentTerm, index: commitIndex };
       }),
@@ -97,7 +99,10 @@ export const rules = fullTypes
 export interface ReadState {
   /** For a leader: the number of reads it has received. Otherwise 0. */
   readonly round: number;
-  /** For a leader: the servers that have confirmed the current read; `null` if there is no open read. */
+  /**
+   * For a leader: the servers that have confirmed the current read; `null` if there is no open
+   * read.
+   */
   readonly confirmedBy: readonly ProcessId[] | null;
 }
 
@@ -113,7 +118,10 @@ interface Confirmation<Type extends string> {
 /** The new messages. */
 export type ReadMessage = Confirmation<'confirm'> | Confirmation<'confirmed'>;
 
-/** Observed: a leader has received a read request, or has answered it with the entries applied up to this index. */
+/**
+ * Observed: a leader has received a read request, or has answered it with the entries applied up to
+ * this index.
+ */
 export type Reading =
   | { readonly type: 'asked'; readonly term: number }
   | { readonly type: 'read'; readonly term: number; readonly index: number };
@@ -179,7 +187,10 @@ export const properties = {
 const openReads = observer<{
   /** How many entries have been applied by any server. */
   readonly applied: number;
-  /** For each leader with an open read: how many entries had been applied when it received the request. */
+  /**
+   * For each leader with an open read: how many entries had been applied when it received the
+   * request.
+   */
   readonly asked: Readonly<Record<ProcessId, number>>;
 }>(
   { applied: 0, asked: {} },

@@ -18,7 +18,9 @@ import * as stickiness from './stickiness.ts';
 import * as timing from './timing.ts';
 import * as transfer from './transfer.ts';
 
-/** The chart of figure 2 with the chosen extensions. The same choice always gives the same chart. */
+/**
+ * The chart of figure 2 with the chosen extensions. The same choice always gives the same chart.
+ */
 export function chartWith(given: Given): FullChart {
   // An extension builds on the transitions of those above it.
   const changes = [
@@ -63,7 +65,10 @@ const additions = [
   stickiness.rules,
 ] as const;
 
-/** The chart of figure 2 with these additions, and with the fields of all extensions. No transition uses them yet. */
+/**
+ * The chart of figure 2 with these additions, and with the fields of all extensions. No transition
+ * uses them yet.
+ */
 const extensible = additions.reduce(
   (chart, { implementations }: { readonly implementations: object }) =>
     chart.provide(implementations),
@@ -93,8 +98,8 @@ type Named<Rules> = Rules extends unknown
 export type FullChart = typeof extensible;
 
 /**
- * A Raft server, for protocols that build on Raft. It has the transitions of figure 2, and the guards and actions of all
- * extensions, which follow its input.
+ * A Raft server, for protocols that build on Raft. It has the transitions of figure 2, and the
+ * guards and actions of all extensions, which follow its input.
  */
 export const fullServer: FullChart = [
   ...fewerReplies.changes,

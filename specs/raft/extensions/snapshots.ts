@@ -12,8 +12,8 @@ import type { FullChart } from './server.ts';
 import { fullStartOf, fullTypes, withoutStates, type FullLog, type FullServer } from './state.ts';
 
 /**
- * A server that replaces the entries it has applied by a snapshot, and sends it to followers that need those entries.
- * `full-log.ts` has its rules for entries that the snapshot has replaced.
+ * A server that replaces the entries it has applied by a snapshot, and sends it to followers that
+ * need those entries. `full-log.ts` has its rules for entries that the snapshot has replaced.
  *
  * Source: Ongaro & Ousterhout 2014, §7 and figure 13.
  * Differs: a snapshot is sent in one message, and gets the same reply as entries.
@@ -39,8 +39,8 @@ export const rules = fullTypes
     },
     actions: {
       takeSnapshot: assign({ snapshotIndex: ({ context }) => context.commitIndex }),
-      // An older snapshot than its own is ignored. If the log has the last entry of the snapshot, the entries after it
-      // stay. Otherwise, the whole log is replaced: figure 13, 5 to 7.
+      // An older snapshot than its own is ignored. If the log has the last entry of the snapshot,
+      // the entries after it stay. Otherwise, the whole log is replaced: figure 13, 5 to 7.
       install: enqueueActions(({ context, event, enqueue }) => {
         assertEvent(event, 'installSnapshot');
         const { log, commitIndex, currentTerm, snapshotIndex } = context;

@@ -14,7 +14,10 @@ import type { InstallSnapshot } from './snapshots.ts';
 import type { StickinessState } from './stickiness.ts';
 import type { TimeoutNow, TransferRequest, TransferState } from './transfer.ts';
 
-/** The context of a server with the fields of all extensions. Every model has these fields, because saved traces contain them. */
+/**
+ * The context of a server with the fields of all extensions. Every model has these fields, because
+ * saved traces contain them.
+ */
 export interface FullServer
   extends
     Omit<Server, 'log'>,
@@ -30,7 +33,10 @@ export interface FullServer
 export interface FullEntry extends Entry {
   /** For a membership change: the members from this entry on, committed or not. */
   readonly members?: readonly ProcessId[];
-  /** For a joint membership: the old members. A majority of them is needed, too, until the next change. */
+  /**
+   * For a joint membership: the old members. A majority of them is needed, too, until the next
+   * change.
+   */
   readonly former?: readonly ProcessId[];
 }
 
@@ -40,11 +46,14 @@ export type FullLog = readonly FullEntry[];
 /** The stable storage of a server with snapshots and delayed writes. */
 export interface FullPersistent extends Persistent {
   /**
-   * The snapshot and the entries after it. The model keeps all applied entries for the properties: the first
-   * `snapshotIndex` entries stand for the snapshot.
+   * The snapshot and the entries after it. The model keeps all applied entries for the properties:
+   * the first `snapshotIndex` entries stand for the snapshot.
    */
   readonly log: FullLog;
-  /** The last entry in the snapshot; 0 if there is none. Entries up to this index are no longer in the real log. */
+  /**
+   * The last entry in the snapshot; 0 if there is none. Entries up to this index are no longer in
+   * the real log.
+   */
   readonly snapshotIndex: number;
   /** The last index that is on disk; `null` if writes reach the disk immediately. */
   readonly fsyncIndex: number | null;
@@ -75,7 +84,9 @@ interface Situation {
   readonly client?: Client;
   /** What has to wait for the disk; missing if writes reach the disk immediately. */
   readonly waits?: Waits;
-  /** In a timed model: whether it waits longer for a leader than the first `candidates` servers do. */
+  /**
+   * In a timed model: whether it waits longer for a leader than the first `candidates` servers do.
+   */
   readonly isPatient?: boolean;
 }
 
@@ -85,7 +96,9 @@ export type FullInput = Situation & { readonly recovered?: FullPersistent };
 /** A follower has no open reads. */
 export const noReads = { round: 0, confirmedBy: null };
 
-/** The initial context, also after a restart: that of the core, with the fields of the extensions. */
+/**
+ * The initial context, also after a restart: that of the core, with the fields of the extensions.
+ */
 export function fullStartOf(input: FullInput, core: Server = startOf(input)): FullServer {
   const { recovered, ...given } = input;
   const { currentTerm, votedFor, log: written, commitIndex, ...rest } = core;
@@ -155,11 +168,15 @@ export const fullTypes = setup({
     events: {} as FullEvent,
     emitted: {} as FullEmitted,
   },
-  // The shortest election timeout. Its timers are started by `raise`, because each heartbeat would restart an `after`.
+  // The shortest election timeout. Its timers are started by `raise`, because each heartbeat would
+  // restart an `after`.
   delays: { electionMin: 300 },
 });
 
-/** The configuration of a chart that only carries the guards and actions of an extension. `server.ts` collects them. */
+/**
+ * The configuration of a chart that only carries the guards and actions of an extension.
+ * `server.ts` collects them.
+ */
 export const withoutStates = {
   context: ({ input }: { readonly input: FullInput }) => fullStartOf(input),
 };
@@ -173,8 +190,8 @@ export function logWithNoop({ log, currentTerm }: FullServer): FullLog {
 }
 
 /**
- * Whether the leader has committed an entry of its own term. Otherwise, it may rely on a membership that another leader
- * has changed in the meantime, and doesn't know what is committed.
+ * Whether the leader has committed an entry of its own term. Otherwise, it may rely on a membership
+ * that another leader has changed in the meantime, and doesn't know what is committed.
  *
  * Source: Ongaro, "bug in single-server membership changes", raft-dev, 2015.
  */

@@ -6,8 +6,9 @@ import type { FullChart } from './server.ts';
 import { fullTypes, withoutStates } from './state.ts';
 
 /**
- * A server that ignores candidates for the minimum election timeout after it has heard from a leader. It also does so after
- * a restart, because it may have confirmed a lease just before its crash.
+ * A server that ignores candidates for the minimum election timeout after it has heard from a
+ * leader. It also does so after a restart, because it may have confirmed a lease just before its
+ * crash.
  *
  * Source: Ongaro 2014, §4.2.3.
  */
@@ -55,7 +56,10 @@ export interface StickinessState {
   readonly hearsLeader?: boolean;
 }
 
-/** The changes of the chart. The extension has no option of its own: check-quorum and leases need it. */
+/**
+ * The changes of the chart. The extension has no option of its own: check-quorum and leases need
+ * it.
+ */
 export const changesFor = ({ checkQuorum, leases }: Given) => [
   (checkQuorum || leases) && withLeaderStickiness,
 ];

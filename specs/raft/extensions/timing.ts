@@ -8,11 +8,12 @@ import type { FullChart } from './server.ts';
 import type { FullServer } from './state.ts';
 
 /**
- * A server with the timeouts that progress needs. A heartbeat and its reply take less than the minimum election timeout.
+ * A server with the timeouts that progress needs. A heartbeat and its reply take less than the
+ * minimum election timeout.
  *
- * Real servers draw their election timeouts at random, so that they eventually differ. Here, followers can have equal timeouts,
- * so that an election can begin with a split vote. The timeouts of candidates differ by more than a message takes, and are
- * longer than those of all followers.
+ * Real servers draw their election timeouts at random, so that they eventually differ. Here,
+ * followers can have equal timeouts, so that an election can begin with a split vote. The timeouts
+ * of candidates differ by more than a message takes, and are longer than those of all followers.
  *
  * Source: Ongaro & Ousterhout 2014, §5.2 and §5.6.
  */
@@ -66,7 +67,10 @@ export const differencesFor = ({ timed }: Given) => [
 export const inputFor = ({ timed, candidates }: Given, index: number) =>
   timed && { isPatient: index >= candidates };
 
-/** What a model assumes about time. Progress needs timely messages. A lease needs only clocks that run at the same rate. */
+/**
+ * What a model assumes about time. Progress needs timely messages. A lease needs only clocks that
+ * run at the same rate.
+ */
 export function timeFor({ timed, leases, latency }: Given): Time {
   if (timed) return { timeouts: 'timed', tick: 100, delayMax: latency };
   return leases ? { timeouts: 'timed', tick: 100 } : { timeouts: 'nondeterministic' };
@@ -119,7 +123,10 @@ export function reachesMajority(view: View, server: FullServer): boolean {
   );
 }
 
-/** Whether the connected majority follows this leader, and has applied all that the leader can commit. */
+/**
+ * Whether the connected majority follows this leader, and has applied all that the leader can
+ * commit.
+ */
 function isServing(view: View, leader: FullServer): boolean {
   const { log, commitIndex, currentTerm } = leader;
   // Without a no-op, entries of older terms wait for the next command.
@@ -133,7 +140,10 @@ function isServing(view: View, leader: FullServer): boolean {
   );
 }
 
-/** Time passes, paused servers resume, and writes reach the disk. No server has to restart, and no partition has to heal. */
+/**
+ * Time passes, paused servers resume, and writes reach the disk. No server has to restart, and no
+ * partition has to heal.
+ */
 export const fairness = [
   weak('deliver'),
   weak('timeout'),
@@ -155,7 +165,8 @@ export const properties = {
       harm: 'the cluster never recovers',
       source: 'OO §5.2 and §5.6',
       fairness,
-      // While members change, servers disagree on what a majority is. Endless losses or transfers can depose every leader.
+      // While members change, servers disagree on what a majority is. Endless losses or transfers
+      // can depose every leader.
       asked: (given) =>
         given.timed &&
         !given.once &&

@@ -10,11 +10,13 @@ import { fullTypes, withoutStates } from './state.ts';
 import { fairness, leadersIn } from './timing.ts';
 
 /**
- * A leader that hands over to another server. It accepts no more entries, waits until the target has its whole log, and tells
- * the target to start an election. After an election timeout, it gives up.
+ * A leader that hands over to another server. It accepts no more entries, waits until the target
+ * has its whole log, and tells the target to start an election. After an election timeout, it gives
+ * up.
  *
  * Source: Ongaro 2014, §3.10.
- * Differs: `timeoutNow` is sent once, and only the target's first requests for votes are marked as a transfer.
+ * Differs: `timeoutNow` is sent once, and only the target's first requests for votes are marked as
+ * a transfer.
  */
 function withTransfer(chart: FullChart): FullChart {
   const { follower, leader } = chart.config.states ?? {};
@@ -46,7 +48,8 @@ function withTransfer(chart: FullChart): FullChart {
         },
         always: [
           leader?.always,
-          // The message can arrive long after the leader has given up, so no later lease of this term is safe.
+          // The message can arrive long after the leader has given up, so no later lease of this
+          // term is safe.
           { guard: 'isTargetReady', actions: ['revokeLease', 'sendTimeoutNow'] },
         ].flat(),
       },

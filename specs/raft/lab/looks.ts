@@ -26,7 +26,10 @@ export const aliases = {
   },
 };
 
-/** A server has the hue of its term. Leaders wear a crown, candidates collect votes, and all show their logs. */
+/**
+ * A server has the hue of its term. Leaders wear a crown, candidates collect votes, and all show
+ * their logs.
+ */
 export const looks: LooksOf<typeof roles> = {
   server: (server, _, run) => {
     const { log, commitIndex, currentTerm } = server.context;
@@ -128,7 +131,10 @@ interface LogsView {
   ): readonly { readonly context: { readonly log: FullLog; readonly commitIndex: number } }[];
 }
 
-/** The entries that any server has committed in a run, each as JSON with its place. A crash makes a server forget this. */
+/**
+ * The entries that any server has committed in a run, each as JSON with its place. A crash makes a
+ * server forget this.
+ */
 function committedIn({ steps }: RunSoFar<LogsView>): ReadonlySet<string> {
   return new Set(steps.flatMap(commitsOf));
 }

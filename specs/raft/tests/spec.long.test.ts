@@ -5,7 +5,8 @@ import { raft } from '../spec.ts';
 describe('Raft', () => {
   it('has witnesses of the expected lengths', () => {
     expectLengths(raft, 'small', {
-      // An election: timeout, request, vote. A command; an entry and its answer; the commit to both followers.
+      // An election: timeout, request, vote. A command; an entry and its answer; the commit to both
+      // followers.
       canCommit: 3 + 1 + 2 + 2,
       // A crash and a restart; an election, a command, an entry and its answer.
       canRecover: 2 + 3 + 1 + 2,

@@ -131,7 +131,8 @@ describe('A joint membership', () => {
     expect(countsOf(result)).toEqual([53, 312, 13]);
     const change = result.properties.find(({ name }) => name === 'canChange');
     const labels = labelsOf(change) ?? [];
-    // An election with one member; the change; two entries and one answer; the new member elects itself, and commits.
+    // An election with one member; the change; two entries and one answer; the new member elects
+    // itself, and commits.
     expect(labels).toHaveLength(1 + 1 + 3 + 2);
     expect(await replayedLabels(raft, change)).toEqual(labels);
   });
@@ -155,7 +156,8 @@ describe('A snapshot', () => {
     expect(countsOf(result)).toEqual([584, 7_810, 15]);
     const install = result.properties.find(({ name }) => name === 'canInstall');
     const labels = labelsOf(install) ?? [];
-    // An election; a command; an entry and its answer; the snapshot, a heartbeat with it, and its delivery.
+    // An election; a command; an entry and its answer; the snapshot, a heartbeat with it, and its
+    // delivery.
     expect(labels).toHaveLength(3 + 1 + 2 + 3);
     expect(labels.at(-1)).toMatch(/^deliver installSnapshot/);
     expect(labels.filter((label) => label.startsWith('stimulus takeSnapshot'))).toHaveLength(1);
@@ -248,7 +250,8 @@ it('loses committed entries if the longer log counts as the newer one', () => {
 
 it('returns stale reads if a confirmation is used for a later read', () => {
   const labels = counterexampleOf(raft, 'round-reused').labels;
-  // The confirmation of the first read is delivered again, after another leader has committed an entry.
+  // The confirmation of the first read is delivered again, after another leader has committed an
+  // entry.
   const read = [
     'stimulus readRequest at server1',
     'deliver confirmed(term=1, round=1) server2 → server1',
@@ -273,8 +276,8 @@ describe('Figure 8 of the paper', () => {
 });
 
 describe('A mutation of Raft', () => {
-  // The other lengths come from a model written without charts. There, a request, its handling and the delivery of the
-  // answer are one step, and so are a crash and its restart.
+  // The other lengths come from a model written without charts. There, a request, its handling and
+  // the delivery of the answer are one step, and so are a crash and its restart.
   it.each([
     { name: 'vote-twice', steps: 6, known: 6 },
     { name: 'vote-not-persisted', steps: 8, known: 7 },

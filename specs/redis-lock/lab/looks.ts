@@ -47,7 +47,10 @@ function keyLoss(client: ProcessId, run: RunSoFar<ViewOf<typeof roles>>): string
   return /del/i.test(last?.event?.type ?? '') ? 'key deleted' : 'key gone';
 }
 
-/** The line from a writer to the file, if a process stores one. It is dotted until the writer has used its turn. */
+/**
+ * The line from a writer to the file, if a process stores one. It is dotted until the writer has
+ * used its turn.
+ */
 export function fileLinks(
   writer: ProcessId,
   run: RunSoFar<FileView>,
@@ -93,7 +96,8 @@ interface FileView {
 }
 
 /**
- * The file that a lock protects, with the writes that it has accepted. A write with an old token bounces off.
+ * The file that a lock protects, with the writes that it has accepted. A write with an old token
+ * bounces off.
  */
 export function fileLook(
   {
@@ -163,12 +167,18 @@ function acceptedWrites(file: ProcessId, run: RunSoFar<FileView>): readonly File
 /** What the file says before any write. */
 export const listStart = 'to buy: milk';
 
-/** The models leave out what is written. In pictures, the file is a shopping list, and each writer adds its own item. */
+/**
+ * The models leave out what is written. In pictures, the file is a shopping list, and each writer
+ * adds its own item.
+ */
 function itemOf(writer: ProcessId): string {
   return ['tea', 'eggs', 'rice'][Number(/\d+$/.exec(writer)?.[0] ?? 1) - 1] ?? 'more';
 }
 
-/** The lines of a file. A writer that got the lock earlier hasn't seen the changes of later ones, and overwrites them. */
+/**
+ * The lines of a file. A writer that got the lock earlier hasn't seen the changes of later ones,
+ * and overwrites them.
+ */
 export function fileContents(writes: readonly FileWrite[]): Pick<ProcessLook, 'value' | 'harm'> {
   const lines = writes.flatMap(({ by, turn }, at): readonly LookValue[] => {
     const later = writes.slice(at + 1);

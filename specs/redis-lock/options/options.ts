@@ -11,7 +11,8 @@ export interface Copy {
 }
 
 /**
- * Server to replica: my current data. If `client` is set, the server waits for the reply before it answers this client.
+ * Server to replica: my current data. If `client` is set, the server waits for the reply before it
+ * answers this client.
  */
 export type Replicate = { readonly type: 'replicate'; readonly client: ProcessId | null } & Copy;
 
@@ -27,7 +28,8 @@ export type Taken = { readonly type: 'taken' } & Copy;
 /**
  * A replica. It stores the data of the server, and sends it to the new server after a failover.
  *
- * Source: Redis 2024, "Distributed Locks with Redis", section "Why Failover-based Implementations Are Not Enough".
+ * Source: Redis 2024, "Distributed Locks with Redis", section "Why Failover-based Implementations
+ * Are Not Enough".
  * Left out: failure detection, and a replica that becomes the server itself.
  */
 export const replica = setup({
@@ -109,10 +111,11 @@ export const replicate = emit(({ context }: { readonly context: Known }) => ({
 const deletion = ['deleteKey', replicate];
 
 /**
- * A server with a replica. It grants the lock only after the replica has stored the key (`WAIT 1`). If it fails, a new
- * server with the same name takes over the data of the replica.
+ * A server with a replica. It grants the lock only after the replica has stored the key (`WAIT 1`).
+ * If it fails, a new server with the same name takes over the data of the replica.
  *
- * Source: Redis 2024, "Distributed Locks with Redis", section "Why Failover-based Implementations Are Not Enough".
+ * Source: Redis 2024, "Distributed Locks with Redis", section "Why Failover-based Implementations
+ * Are Not Enough".
  * Left out: a server that is considered dead, but isn't.
  */
 export const primary = (chart: typeof server) =>

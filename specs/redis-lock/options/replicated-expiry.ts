@@ -9,7 +9,10 @@ type Prolong = { readonly type: 'prolong'; readonly token: Token } & Omit<Copy, 
 /** The replica has stored the new time to live. */
 type Prolonged = { readonly type: 'prolonged'; readonly token: Token };
 
-/** Replica to new server: the time to live of the key that you took over has ended. In Redis, the two are one process. */
+/**
+ * Replica to new server: the time to live of the key that you took over has ended. In Redis, the
+ * two are one process.
+ */
 type Expired = { readonly type: 'expired'; readonly epoch: number };
 
 interface Step {
@@ -27,8 +30,8 @@ const { createAction } = setup({
 });
 
 /**
- * A server that copies extensions to its replica. After a failover, the key expires when the replica's copy does, so an
- * extension that hasn't reached the replica is lost.
+ * A server that copies extensions to its replica. After a failover, the key expires when the
+ * replica's copy does, so an extension that hasn't reached the replica is lost.
  *
  * @param waits - Whether an extension is confirmed only after the replica has it (`WAIT 1`).
  */
@@ -53,10 +56,11 @@ export const extendingPrimary = (chart: typeof server, waits: boolean) =>
   });
 
 /**
- * A replica that knows when its key expires. As in Redis, it doesn't delete an expired key before a failover, because an
- * extension may be in flight.
+ * A replica that knows when its key expires. As in Redis, it doesn't delete an expired key before a
+ * failover, because an extension may be in flight.
  *
- * Differs: the time to live starts when a copy arrives. Redis 7 sends the time at which the key expires.
+ * Differs: the time to live starts when a copy arrives. Redis 7 sends the time at which the key
+ * expires.
  */
 export const expiringReplica = (chart: typeof replica, waits: boolean) =>
   alterChart(chart, {
@@ -104,7 +108,10 @@ const copyExtension = [
   ),
 ];
 
-/** The actions of a server that confirms an extension while its copy is still in flight, as Redis does. */
+/**
+ * The actions of a server that confirms an extension while its copy is still in flight, as Redis
+ * does.
+ */
 export const extendWithoutWait = [...copyExtension, withEvent('answerExtended')];
 
 const confirmExtension = createAction(

@@ -12,7 +12,8 @@ type Mutation = Protocol['mutations'][string];
 const instant = { timeouts: 'timed', tick: 10, delayMax: 0 } as const;
 
 /**
- * Clients that retry forever, with keys that never expire. Only another client can keep a client from the lock.
+ * Clients that retry forever, with keys that never expire. Only another client can keep a client
+ * from the lock.
  *
  * @param waits - Whether a request waits while the key exists, instead of being refused.
  */
@@ -179,7 +180,8 @@ describe('A client of a Redis lock that retries forever', () => {
 });
 
 describe('A mutation of a Redis lock', () => {
-  // A client that times out deletes the key as well. If none does, the other client has to get the lock first.
+  // A client that times out deletes the key as well. If none does, the other client has to get the
+  // lock first.
   it('needs 8 steps if no client times out: del-without-token', () => {
     const patient = altered('del-without-token', {
       client: { states: { trying: { after: undefined } } },

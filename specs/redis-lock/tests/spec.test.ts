@@ -13,8 +13,8 @@ describe('A Redis lock', () => {
       canBeRefused: 2 + 2,
       // Acquire, set, ok; two ticks, and the client stops.
       canOutliveHolder: 3 + 3,
-      // Acquire, set, ok, work; two ticks, and the client stops; a tick, and the key expires; acquire, set,
-      // ok, work and write by the other client; then the first write.
+      // Acquire, set, ok, work; two ticks, and the client stops; a tick, and the key expires;
+      // acquire, set, ok, work and write by the other client; then the first write.
       canComeLate: 4 + 3 + 2 + 5 + 1,
     });
   });

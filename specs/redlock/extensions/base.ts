@@ -13,7 +13,10 @@ import type {
   Set,
 } from '../server.ts';
 
-/** The client of `chart.ts`, with the fields and names of all extensions. Every model has these fields, because saved traces contain them. */
+/**
+ * The client of `chart.ts`, with the fields and names of all extensions. Every model has these
+ * fields, because saved traces contain them.
+ */
 export const extensible = extendChart(
   core.client,
   {
@@ -30,7 +33,9 @@ export const extensible = extendChart(
       readonly asked: number;
       /** How many extensions are left. */
       readonly extensions: number;
-      /** The request that the instances get. After a failed extension it stays `compareAndExpire`. */
+      /**
+       * The request that the instances get. After a failed extension it stays `compareAndExpire`.
+       */
       readonly request: Request['type'];
       readonly fenced: boolean;
       /** The greatest counter of the instances that granted the lock; 0 without fencing. */

@@ -3,10 +3,11 @@ import { extendChart } from '../../helpers/extend-chart.ts';
 import { server } from '../../redis-lock/spec.ts';
 
 /**
- * A server without persistence. After a restart it doesn't know whether its key was set, so it refuses all requests
- * until any such key has expired.
+ * A server without persistence. After a restart it doesn't know whether its key was set, so it
+ * refuses all requests until any such key has expired.
  *
- * Source: Redis 2024, "Distributed Locks with Redis", section "Performance, Crash Recovery and fsync" (delayed restarts).
+ * Source: Redis 2024, "Distributed Locks with Redis", section "Performance, Crash Recovery and
+ * fsync" (delayed restarts).
  * Differs: it replies that the key is set instead of not replying.
  */
 export const forgetfulServer = extendChart(server, {}, (context, { recovered }) =>

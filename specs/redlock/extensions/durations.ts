@@ -10,9 +10,10 @@ const marginMs = ttlMs * 0.01 + 2;
 /**
  * A client with real durations and unlimited attempts.
  *
- * Source: Redis 2024, "Distributed Locks with Redis", sections "The Redlock Algorithm" (step 2) and "Retry on Failure".
- * Differs: the random delay before the next attempt is at least 50 ms, and also follows a release. Otherwise any number
- * of messages could be in flight.
+ * Source: Redis 2024, "Distributed Locks with Redis", sections "The Redlock Algorithm" (step 2) and
+ * "Retry on Failure".
+ * Differs: the random delay before the next attempt is at least 50 ms, and also follows a release.
+ * Otherwise any number of messages could be in flight.
  */
 export const realClient = (chart: Client) =>
   alterChart(
@@ -34,10 +35,15 @@ export const realClient = (chart: Client) =>
 /** A server whose key lives for 10 s. */
 export const realServer = (chart: typeof server) => chart.provide({ delays: { ttl: ttlMs } });
 
-/** A tick is a millisecond. A request and its reply together take less than the client's timeout. */
+/**
+ * A tick is a millisecond. A request and its reply together take less than the client's timeout.
+ */
 export const realTime = { timeouts: 'timed', tick: 1, delayMax: 24 } as const;
 
-/** The most that the margin covers. A clock that goes from 50 ms behind to 50 ms ahead takes 100 ms from a key. */
+/**
+ * The most that the margin covers. A clock that goes from 50 ms behind to 50 ms ahead takes 100 ms
+ * from a key.
+ */
 export const realDrift = { roles: ['node'], ticks: 50 } as const;
 
 /** A client that stops two ticks before its first key can expire, instead of one. */
@@ -66,5 +72,8 @@ export const sizeDescriptions = {
   real: 'a 10 s lock with unlimited attempts, and server clocks that are off by up to 50 ms',
 } satisfies Record<keyof typeof sizes, string>;
 
-/** With real durations, clients never stop. Only zones can check that model, and they can't follow `ticksUntil`. */
+/**
+ * With real durations, clients never stop. Only zones can check that model, and they can't follow
+ * `ticksUntil`.
+ */
 export const isBounded = ({ real }: { readonly real?: unknown }) => real !== true;

@@ -9,8 +9,8 @@ import type { roles } from '../spec.ts';
 import type { Client } from './base.ts';
 
 /**
- * A client that writes to a resource while it holds the lock. If its input says so, it derives a fencing token from the
- * counters of the instances.
+ * A client that writes to a resource while it holds the lock. If its input says so, it derives a
+ * fencing token from the counters of the instances.
  *
  * Source: Kleppmann 2016, "Making the lock safe with fencing".
  * Left out: replies of the resource.

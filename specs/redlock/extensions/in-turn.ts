@@ -5,8 +5,8 @@ import type { roles } from '../spec.ts';
 import type { Client } from './base.ts';
 
 /**
- * A client that asks the instances one after another, each with its own timeout. Its model has fewer states, so the spec's
- * sizes use it unless they say otherwise.
+ * A client that asks the instances one after another, each with its own timeout. Its model has
+ * fewer states, so the spec's sizes use it unless they say otherwise.
  */
 export function askingInTurn(chart: Client): Client {
   const { deciding, holding } = chart.config.states?.trying?.states ?? {};
@@ -53,8 +53,9 @@ export function askingInTurn(chart: Client): Client {
 }
 
 /**
- * A client that stops asking as soon as a majority has granted the lock, as some libraries do. It sends fewer
- * requests, but the remaining instances have no key that could make up for one that expires early.
+ * A client that stops asking as soon as a majority has granted the lock, as some libraries do. It
+ * sends fewer requests, but the remaining instances have no key that could make up for one that
+ * expires early.
  */
 function stoppingAtMajority(chart: Client): Client {
   const [askNext, hold, ...rest] = transitionsIn(chart.config.states?.trying?.states?.next?.always);

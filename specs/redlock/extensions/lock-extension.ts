@@ -6,9 +6,11 @@ import type { roles } from '../spec.ts';
 import type { Client, Reply, Request } from './base.ts';
 
 /**
- * A client that can extend the lock, as often as its input allows. It extends the lock in the same way as it acquires it.
+ * A client that can extend the lock, as often as its input allows. It extends the lock in the same
+ * way as it acquires it.
  *
- * Source: Redis 2024, "Distributed Locks with Redis", section "Making the algorithm more reliable: Extending the lock".
+ * Source: Redis 2024, "Distributed Locks with Redis", section "Making the algorithm more reliable:
+ * Extending the lock".
  * Differs: the client doesn't use the lock while it extends it.
  */
 export function extendingLock(chart: Client): Client {

@@ -57,7 +57,10 @@ export function outage(view: View): string | undefined {
   return missingMajority(view, { purpose: 'attempt', voters, noun: 'servers', askers });
 }
 
-/** What two holders do to the file: the one with the keys writes, and then the other one wakes up and writes, too. */
+/**
+ * What two holders do to the file: the one with the keys writes, and then the other one wakes up
+ * and writes, too.
+ */
 export function sequel(view: View) {
   const keyCount = (id: ProcessId) =>
     view.count('node', ({ context }) => context.key?.client === id);

@@ -22,7 +22,10 @@ interface Parameters {
   readonly fenced: boolean;
 }
 
-/** The paused client of Kleppmann 2016. If clients write without fencing tokens, it goes on until a change is lost. */
+/**
+ * The paused client of Kleppmann 2016. If clients write without fencing tokens, it goes on until a
+ * change is lost.
+ */
 export function textbookRuns({ nodes, writes, fenced }: Parameters): readonly TextbookRun[] {
   if (nodes !== 3) return [];
   const damage = {

@@ -38,9 +38,9 @@ const storedTrace = readFileSync(
 );
 
 /**
- * The length of a counterexample in a model written without statecharts. There, a request and its reply are one step,
- * and so is a crash with its restart. Keys expire with the tick and live for 2 ticks. Clients
- * ask the servers in any order, so none is refused. Noticing the majority is a step.
+ * The length of a counterexample in a model written without statecharts. There, a request and its
+ * reply are one step, and so is a crash with its restart. Keys expire with the tick and live for 2
+ * ticks. Clients ask the servers in any order, so none is refused. Noticing the majority is a step.
  */
 function coarseLengthOf(labels: readonly string[]): number {
   const count = (start: string) => labels.filter((label) => label.startsWith(start)).length;
@@ -48,7 +48,10 @@ function coarseLengthOf(labels: readonly string[]): number {
   const sooner = count('timeout ttl') + (count('tick') > 0 ? 1 : 0);
   return labels.length - joined - sooner + 2;
 }
-/** Only zones cover every moment at which a clock can drift, and they can't follow a property that counts ticks. */
+/**
+ * Only zones cover every moment at which a clock can drift, and they can't follow a property that
+ * counts ticks.
+ */
 const onGrid = 'holds in bounds';
 
 describe('A fencing token of Redlock', () => {
@@ -134,7 +137,8 @@ describe('Mutual exclusion by Redlock', () => {
 
   it('is violated if one of five servers loses its key', () => {
     const labels = labelsOf(caughtBy(redlock, 'restart-no-persistence', { nodes: 5 })) ?? [];
-    // Acquire; set and ok from five servers; a crash and a restart; acquire; set and reply from five.
+    // Acquire; set and ok from five servers; a crash and a restart; acquire; set and reply from
+    // five.
     expect(labels).toHaveLength(11 + 2 + 11);
   });
 });

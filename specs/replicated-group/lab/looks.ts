@@ -2,7 +2,10 @@ import type { LooksOf, SentencesOf } from '#faultline';
 import { valueCell } from '../../consensus/lab/looks.ts';
 import type { roles } from '../spec.ts';
 
-/** The group with its log: what a majority has stored is solid, and what only the leader has is dashed. */
+/**
+ * The group with its log: what a majority has stored is solid, and what only the leader has is
+ * dashed.
+ */
 export const looks: LooksOf<typeof roles> = {
   group: (group, _, run) => {
     const { log, known } = group.context;

@@ -30,7 +30,8 @@ describe('Raft', () => {
   });
 
   it.each([
-    // Two votes for each of two leaders. The log of the second lacks an entry that the first commits.
+    // Two votes for each of two leaders. The log of the second lacks an entry that the first
+    // commits.
     { mutation: 'vote-twice', steps: 9 },
     { mutation: 'no-up-to-date-check', steps: 9 },
     // An entry counts as committed while only the leader has it.

@@ -122,7 +122,10 @@ const lease = asElection(leaderLease, {
   monitor: leaseMonitors.epochUnique,
 });
 
-/** The election of etcd, with the create revisions of keys or another value of a candidate as epochs. */
+/**
+ * The election of etcd, with the create revisions of keys or another value of a candidate as
+ * epochs.
+ */
 function etcdBy(epoch: 'revision' | 'calls'): Protocol {
   const election = asElection(etcdElection, {
     role: 'candidate',

@@ -32,7 +32,8 @@ describe('A replicated service', () => {
   });
 });
 
-// With a single election, a property holds that is violated in size small. A mutation can violate it.
+// With a single election, a property holds that is violated in size small. A mutation can violate
+// it.
 describe('A replicated service with a single election', () => {
   const leadersOf = (mutation?: string) => {
     const parameters = { epochs: 1 };

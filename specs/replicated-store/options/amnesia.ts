@@ -6,7 +6,10 @@ import type { roles } from '../spec.ts';
 
 type View = ViewOf<typeof roles>;
 
-/** Whether the processes of a role can lose their logs. Only then does the model give them nonces, as `runProcess` does. */
+/**
+ * Whether the processes of a role can lose their logs. Only then does the model give them nonces,
+ * as `runProcess` does.
+ */
 export function canForget(
   { amnesias, forgets }: { readonly amnesias: number; readonly forgets: string },
   role: 'server' | 'client',
@@ -14,7 +17,10 @@ export function canForget(
   return amnesias > 0 && (forgets === 'any' || forgets === role);
 }
 
-/** The nonces 1, 2 and so on. The constraint lets each process take them in this order, so none is repeated. */
+/**
+ * The nonces 1, 2 and so on. The constraint lets each process take them in this order, so none is
+ * repeated.
+ */
 export function nonces(count: number): readonly NonceEvent[] {
   return Array.from({ length: count }, (_, at) => ({ type: nonceType, nonce: String(at + 1) }));
 }
@@ -24,7 +30,10 @@ interface Taken {
   readonly isInOrder: boolean;
 }
 
-/** Counts the nonces that each process has taken. It serves the constraint, so it has no tag, and defines no property. */
+/**
+ * Counts the nonces that each process has taken. It serves the constraint, so it has no tag, and
+ * defines no property.
+ */
 export const takenNonces = setup({
   types: {
     context: {} as Taken,
@@ -69,13 +78,14 @@ function hasTooManyCalls(view: View): boolean {
 }
 
 /**
- * Whether the servers that are not `late` have welcomed each other before the first election, call or crash. They ignore
- * later welcomes, which would only multiply the states.
+ * Whether the servers that are not `late` have welcomed each other before the first election, call
+ * or crash. They ignore later welcomes, which would only multiply the states.
  */
 function isFoundedFirst(view: View): boolean {
   const servers = view.all('server');
   const early = servers.slice(0, Math.max(0, servers.length - view.parameters.late));
-  // A broken server may vote without joining. Waiting for its welcomes would cut off every run, and hide the bug.
+  // A broken server may vote without joining. Waiting for its welcomes would cut off every run, and
+  // hide the bug.
   const skipsJoining = early.some(
     ({ alive, context: { incarnation, isJoining, firstIncarnations = {} } }) =>
       alive &&

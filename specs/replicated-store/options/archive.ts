@@ -1,14 +1,15 @@
 import { merged, type Data } from '../data.ts';
 
 /**
- * Data that was moved out of a snapshot, in a piece that fits into a message. The parts of a server are its archive. New
- * ones are appended and hide older values, as in a log-structured store. So a server
- * writes only what has changed, and a follower needs only the parts that it has missed.
+ * Data that was moved out of a snapshot, in a piece that fits into a message. The parts of a server
+ * are its archive. New ones are appended and hide older values, as in a log-structured store. So a
+ * server writes only what has changed, and a follower needs only the parts that it has missed.
  */
 export interface Part extends Data {
   /**
-   * The index of the last entry that it covers. If that entry made several parts, they count up to its index in fractions.
-   * The effect of every later entry is in a later part, in the snapshot, or in the log.
+   * The index of the last entry that it covers. If that entry made several parts, they count up to
+   * its index in fractions. The effect of every later entry is in a later part, in the snapshot, or
+   * in the log.
    */
   readonly position: number;
   /** Its length as JSON, roughly. */
@@ -34,7 +35,8 @@ export function partsOf({ keys, last }: Data, index: number, sizeMax: number): r
 }
 
 /**
- * Appends parts to an archive. Once it has doubled, the hidden values are removed, and small parts are merged.
+ * Appends parts to an archive. Once it has doubled, the hidden values are removed, and small parts
+ * are merged.
  *
  * Cost: amortized, the size of the new parts.
  */

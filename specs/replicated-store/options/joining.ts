@@ -10,8 +10,9 @@ import type { FullServer, FullInput } from '../../raft/extensions/state.ts';
 import { discardedBy } from './snapshots.ts';
 
 /**
- * What a server stores about logs that were started anew. A server has none of it if it has never had a nonce: in a
- * model without amnesia, and with a log of an earlier version. It is then a voter.
+ * What a server stores about logs that were started anew. A server has none of it if it has never
+ * had a nonce: in a model without amnesia, and with a log of an earlier version. It is then a
+ * voter.
  */
 export interface Joined {
   /** The nonce that it got when its log was new. */
@@ -20,7 +21,10 @@ export interface Joined {
   readonly firstIncarnations?: Readonly<Record<ProcessId, string>>;
   /** Whether it still waits for answers to `join`. */
   readonly isJoining?: boolean;
-  /** For a server that has lost a log: the end that its new log must reach before it votes. Otherwise `null`. */
+  /**
+   * For a server that has lost a log: the end that its new log must reach before it votes.
+   * Otherwise `null`.
+   */
   readonly catchUpTo?: LogEnd | null;
 }
 
@@ -55,7 +59,9 @@ export interface Welcome {
   readonly sender: string;
 }
 
-/** A voter's answer to `join`: you may have lost a log, and this is my term and the end of my log. */
+/**
+ * A voter's answer to `join`: you may have lost a log, and this is my term and the end of my log.
+ */
 export interface Status extends LogEnd {
   readonly type: 'status';
   readonly incarnation: string;
@@ -63,7 +69,10 @@ export interface Status extends LogEnd {
   readonly term: number;
 }
 
-/** Observed: a server has taken a nonce, still needs answers, has learned that it lost a log, or has become a voter. */
+/**
+ * Observed: a server has taken a nonce, still needs answers, has learned that it lost a log, or has
+ * become a voter.
+ */
 type Progress =
   | { readonly type: 'drew'; readonly nonce: string }
   | { readonly type: 'waitsFor'; readonly servers: readonly ProcessId[] }
@@ -104,7 +113,10 @@ function isVoter({ context }: Given): boolean {
   return context.isJoining !== true && !hasLostLog({ context });
 }
 
-/** With two servers, the other one has every committed entry, and needs this vote to lead and to send them. */
+/**
+ * With two servers, the other one has every committed entry, and needs this vote to lead and to
+ * send them.
+ */
 function grantsVotes(given: Given): boolean {
   return isVoter(given) || given.context.servers.length === 2;
 }
@@ -132,8 +144,9 @@ function haveFoundersWelcomed({ context }: Given): boolean {
 }
 
 /**
- * The founders are the first majority of the servers. Every incarnation that has ever voted is known to all of them. Any
- * majority would not do: a server that has lost its log and one that has never run would form a second cluster.
+ * The founders are the first majority of the servers. Every incarnation that has ever voted is
+ * known to all of them. Any majority would not do: a server that has lost its log and one that has
+ * never run would form a second cluster.
  */
 function foundersOf({ servers }: Joiner): readonly ProcessId[] {
   return servers.slice(0, Math.floor(servers.length / 2) + 1);
@@ -212,7 +225,10 @@ const recordWelcome = on<Received<Welcome>>().createAction(
   })),
 );
 
-/** From the first status on, welcomes don't count. It learns the incarnations of all voters again, which its old log had. */
+/**
+ * From the first status on, welcomes don't count. It learns the incarnations of all voters again,
+ * which its old log had.
+ */
 const recordStatus = on<Received<Status>>().createAction(
   enqueueActions(
     ({ context, event: { from, sender, term, lastLogIndex, lastLogTerm }, enqueue }) => {
@@ -231,7 +247,10 @@ const recordStatus = on<Received<Status>>().createAction(
   ),
 );
 
-/** It may have voted in the latest term that it has heard of, so it gives no other vote in that term. */
+/**
+ * It may have voted in the latest term that it has heard of, so it gives no other vote in that
+ * term.
+ */
 const startCatchingUp = always.createAction(
   assign({ isJoining: false, answeredBy: [], votedFor: 'unknown' }),
 );
@@ -243,7 +262,10 @@ const becomeVoter = always.createAction(
   }),
 );
 
-/** A candidate that has lost its log may run in the same term again, and must not count the votes for its old log. */
+/**
+ * A candidate that has lost its log may run in the same term again, and must not count the votes
+ * for its old log.
+ */
 const grantVote = on<Named<RequestVote>>().createAction(
   reply(({ context, event: { incarnation } }) => ({
     type: 'vote',
@@ -290,14 +312,17 @@ const ignoresRaft = {
 };
 
 /**
- * A server that survives the loss of its log. With a new log, it asks the others whether it had one before.
+ * A server that survives the loss of its log. With a new log, it asks the others whether it had one
+ * before.
  *
- * If the founders don't know of one, it has promised nothing, and votes at once. Otherwise it waits for the status of
- * all others. One of them has each entry that it may have confirmed, and each term in which it may have voted. It then
- * follows a leader, and votes once its log is as up-to-date as all of theirs were.
+ * If the founders don't know of one, it has promised nothing, and votes at once. Otherwise it waits
+ * for the status of all others. One of them has each entry that it may have confirmed, and each
+ * term in which it may have voted. It then follows a leader, and votes once its log is as
+ * up-to-date as all of theirs were.
  *
  * Source: Liskov & Cowling 2012; Michael, Ports, Sharma & Szekeres 2017.
- * Differs: it waits for all other servers, not for a majority. A majority may leave out the candidate that has its vote.
+ * Differs: it waits for all other servers, not for a majority. A majority may leave out the
+ * candidate that has its vote.
  */
 export function withJoining(chart: typeof raftServer): StoreServer {
   // oxlint-disable-next-line faultline/no-cast -- XState types it as a value or a function.
@@ -351,7 +376,8 @@ export function withJoining(chart: typeof raftServer): StoreServer {
           { guard: 'haveAllAnswered', target: 'follower', actions: 'becomeVoter' },
         ],
         after: {
-          // The other servers get this long to object. That matters only if several founders have lost their logs.
+          // The other servers get this long to object. That matters only if several founders have
+          // lost their logs.
           joinTimeout: [
             { guard: 'haveFoundersWelcomed', target: 'follower', actions: 'becomeVoter' },
             { target: 'joining', reenter: true, actions: 'observeWaiting' },

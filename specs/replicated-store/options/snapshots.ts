@@ -13,15 +13,22 @@ declare module '../../raft/extensions/state.ts' {
   }
 }
 
-/** The context of a server. One that replicates `eagerly` has only that of Raft, and all its data in its snapshot. */
+/**
+ * The context of a server. One that replicates `eagerly` has only that of Raft, and all its data in
+ * its snapshot.
+ */
 export interface Store extends FullServer {
   /** The maximum size of a part, and of the entries in one message, in characters. */
   readonly partSize?: number;
-  /** For a follower: the parts that the leader of a term has sent, until its snapshot is installed. */
+  /**
+   * For a follower: the parts that the leader of a term has sent, until its snapshot is installed.
+   */
   readonly received?: { readonly term: number; readonly parts: readonly Part[] } | null;
 }
 
-/** Leader to follower: a snapshot, which is complete with the parts up to the position `archived`. */
+/**
+ * Leader to follower: a snapshot, which is complete with the parts up to the position `archived`.
+ */
 export interface Snapshot extends InstallSnapshot {
   readonly archived?: number;
 }
@@ -51,7 +58,10 @@ export function executedCount(context: FullServer): number {
   return context.commitIndex === 0 ? 0 : discardedBy(context) + context.commitIndex;
 }
 
-/** Whether a server has executed more entries than it keeps, or has started with a snapshot that no message can carry. */
+/**
+ * Whether a server has executed more entries than it keeps, or has started with a snapshot that no
+ * message can carry.
+ */
 export function shouldCompact(context: Store, kept: number): boolean {
   const { log, commitIndex, snapshotIndex, partSize = Infinity } = context;
   const size = snapshotIndex === 0 ? 0 : (log[0]?.command.length ?? 0);
@@ -64,8 +74,8 @@ const emptySnapshotSizeMax = 100;
 const snapshotsPerPart = 16;
 
 /**
- * A server after it has replaced the entries it has executed by a snapshot. Data that is too large for one goes to the
- * archive.
+ * A server after it has replaced the entries it has executed by a snapshot. Data that is too large
+ * for one goes to the archive.
  *
  * Source: Ongaro & Ousterhout 2014, §7.
  *
@@ -86,7 +96,10 @@ export function compacted(context: Store, resultOf = recentData): Partial<Store>
   };
 }
 
-/** The parts that a follower has got from the current leader, and whose entries it hasn't executed itself. */
+/**
+ * The parts that a follower has got from the current leader, and whose entries it hasn't executed
+ * itself.
+ */
 function newParts(context: Store): readonly Part[] {
   const { received, currentTerm } = context;
   const count = executedCount(context);

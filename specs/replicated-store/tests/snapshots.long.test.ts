@@ -35,7 +35,9 @@ function executing(
   }, server);
 }
 
-/** A follower after one more exchange with its leader: it has got a part, or installed the snapshot. */
+/**
+ * A follower after one more exchange with its leader: it has got a part, or installed the snapshot.
+ */
 function helped(follower: Store, leader: Store): Store {
   if (leader.snapshotIndex === 0) return follower;
   const archived = leader.archive?.at(-1)?.position;

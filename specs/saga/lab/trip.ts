@@ -4,7 +4,9 @@ export const trip = {
   service2: { name: 'hotel', shape: 'drum', color: 'service2' },
 } as const;
 
-/** What a service has sold, as a line of data instead of a badge. A canceled booking is struck out. */
+/**
+ * What a service has sold, as a line of data instead of a badge. A canceled booking is struck out.
+ */
 export function booking(what: 'flight' | 'room', by: string, entry: string | null | undefined) {
   const lines = {
     executed: { text: what, note: 'booked', color: by },

@@ -2,8 +2,8 @@ import { alterChart, withEvent } from '#faultline';
 import type { orchestrator, service } from '../spec.ts';
 
 /**
- * A service that ignores other sagas while a step that it has executed may still be compensated. Their orchestrators
- * repeat the request, or give up.
+ * A service that ignores other sagas while a step that it has executed may still be compensated.
+ * Their orchestrators repeat the request, or give up.
  *
  * Source: Richardson 2018, §4.3, the countermeasure "semantic lock".
  */
@@ -29,7 +29,10 @@ export const lockingService = (chart: typeof service) =>
     },
   });
 
-/** An orchestrator that tells the services when its saga is done. It repeats this, since it gets no reply. */
+/**
+ * An orchestrator that tells the services when its saga is done. It repeats this, since it gets no
+ * reply.
+ */
 export const confirmingOrchestrator = (chart: typeof orchestrator) =>
   alterChart(chart, {
     states: {
@@ -41,11 +44,12 @@ export const confirmingOrchestrator = (chart: typeof orchestrator) =>
   });
 
 /**
- * An orchestrator with a point of no return. It can compensate the steps before the pivot, but never gives up on the
- * pivot or on a later step. The pivot itself can still fail, but later steps can't.
+ * An orchestrator with a point of no return. It can compensate the steps before the pivot, but
+ * never gives up on the pivot or on a later step. The pivot itself can still fail, but later steps
+ * can't.
  *
- * Source: Richardson 2018, §4.3: compensatable, pivot and retriable transactions; Garcia-Molina & Salem 1987: forward
- * recovery, with a save-point before each step from the pivot on.
+ * Source: Richardson 2018, §4.3: compensatable, pivot and retriable transactions; Garcia-Molina &
+ * Salem 1987: forward recovery, with a save-point before each step from the pivot on.
  *
  * @param pivot - The number of the pivot step, starting with 1.
  */

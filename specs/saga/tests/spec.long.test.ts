@@ -48,9 +48,11 @@ describe('A saga', () => {
     expect(Object.fromEntries(steps)).toEqual({
       // Begin; exec and ok for each step.
       canFinish: 1 + 2 * 2,
-      // Begin; exec and ok for the first step; the second service sells out; exec and fail; comp and its answer.
+      // Begin; exec and ok for the first step; the second service sells out; exec and fail; comp
+      // and its answer.
       canAbort: 1 + 2 + 1 + 2 + 2,
-      // Begin; exec and ok for the first step; exec for the second; a timeout; comp and its answer for each.
+      // Begin; exec and ok for the first step; exec for the second; a timeout; comp and its answer
+      // for each.
       canUndoUnknown: 1 + 2 + 1 + 1 + 2 * 2,
       // Begin; a timeout; comp and its answer, while the exec is in flight.
       canUndoNothing: 1 + 1 + 2,
@@ -177,8 +179,8 @@ describe('The end of a saga', () => {
 });
 
 describe('A mutation of the saga', () => {
-  // The other lengths come from a model written without charts. There, answering a message and aborting are separate
-  // steps, and whether a step fails is decided when its request is delivered.
+  // The other lengths come from a model written without charts. There, answering a message and
+  // aborting are separate steps, and whether a step fails is decided when its request is delivered.
   it.each([
     { name: 'exec-not-idempotent', steps: 4, finer: 4 },
     { name: 'comp-not-idempotent', steps: 6, finer: 7 },

@@ -64,8 +64,9 @@ function chartFor(answers: readonly string[]) {
 }
 
 /**
- * Callers that repeat their request until an answer comes, as a role of your protocol. Each makes one call, at any
- * moment. It ends in the state `done`, with the type of the answer in `context.answer`, or in `givenUp`.
+ * Callers that repeat their request until an answer comes, as a role of your protocol. Each makes
+ * one call, at any moment. It ends in the state `done`, with the type of the answer in
+ * `context.answer`, or in `givenUp`.
  *
  * @example
  * defineProtocol({

@@ -26,7 +26,10 @@ const lease = shape.either(shape.text, shape.oneOf(null));
 const revision = optional(shape.where('a whole number', Number.isInteger));
 const call = optional(shape.any);
 
-/** A key as you write it in a request, such as `['lock', 'old']` for `lock/old`. Undefined if the value isn't text. */
+/**
+ * A key as you write it in a request, such as `['lock', 'old']` for `lock/old`. Undefined if the
+ * value isn't text.
+ */
 function partsText(given: unknown): string | undefined {
   const texts: readonly unknown[] = [given].flat();
   if (!texts.every((one) => typeof one === 'string' || typeof one === 'number')) return undefined;
@@ -41,7 +44,10 @@ function partsText(given: unknown): string | undefined {
   return given === '' ? '[]' : `[${parts.join(', ')}]`;
 }
 
-/** The fix for `prefix`, which client libraries use for the prefix itself, or for a flag beside the key. */
+/**
+ * The fix for `prefix`, which client libraries use for the prefix itself, or for a flag beside the
+ * key.
+ */
 function prefixHint(given: unknown): string {
   if (given === false) return 'leave it out.';
   const parts = partsText(given);
@@ -161,7 +167,10 @@ export const etcdRequests = {
 
 type Message = api.Request | api.WatchKey | api.WatchCancel | api.Answer | api.LeaseExists;
 
-/** A message as a command: `put waiters/client1`. A transaction that is being executed also has its result. */
+/**
+ * A message as a command: `put waiters/client1`. A transaction that is being executed also has its
+ * result.
+ */
 export function etcdMessageText(message: Message, replies: readonly Message[]): string | undefined {
   switch (message.type) {
     case 'txn':
@@ -234,7 +243,10 @@ function changeText(change: api.Change): string {
   return change.kind === 'put' ? keyValueText(change.keyValue) : `${pathIn(change)} deleted`;
 }
 
-/** The changes of the server's context in a trace: those of its keys and leases. The commands imply the others. */
+/**
+ * The changes of the server's context in a trace: those of its keys and leases. The commands imply
+ * the others.
+ */
 export function etcdChangeTexts(name: string, before?: Store, after?: Store): readonly string[] {
   if (name !== 'store' || before === undefined || after === undefined) return [];
   const changes = after.revision > before.revision ? (after.history.at(-1) ?? []) : [];

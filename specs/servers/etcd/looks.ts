@@ -5,7 +5,8 @@ import { hasLease, isPrefix, isUnder, type Store } from './store.ts';
 /**
  * etcd as a table of its keys, each with its revision and the owner of its lease.
  *
- * @param queue - The prefix of the keys that wait in line, and the icon of the oldest one. Other keys are left out.
+ * @param queue - The prefix of the keys that wait in line, and the icon of the oldest one. Other
+ *   keys are left out.
  */
 export function etcdLook(
   { keys, revision }: Store,
@@ -26,7 +27,10 @@ export function etcdLook(
   return { name: 'etcd', shape: 'drum', state: `at revision ${revision}`, value };
 }
 
-/** The last part of a key, with its value. It has the hue of its lease or, without one, of its revision. */
+/**
+ * The last part of a key, with its value. It has the hue of its lease or, without one, of its
+ * revision.
+ */
 export function keyLine({ key, value, modRevision, lease }: api.KeyValue): LookValue {
   return {
     text: `${key.at(-1)}=${value}`,

@@ -1,7 +1,9 @@
 /** A key is a path, such as `['lock', 'client1']`. */
 export type Key = readonly string[];
 
-/** The ID of a lease, and of the session it belongs to. It is the name of the process that owns it. */
+/**
+ * The ID of a lease, and of the session it belongs to. It is the name of the process that owns it.
+ */
 export type LeaseId = string;
 
 /** A key with its value and revisions. A value can be any JSON data. */
@@ -17,7 +19,10 @@ export interface KeyValue<Value = number> {
   readonly lease: LeaseId | null;
 }
 
-/** A change of one key in one revision, with its previous value; `null` if there was none, or if it is compacted. */
+/**
+ * A change of one key in one revision, with its previous value; `null` if there was none, or if it
+ * is compacted.
+ */
 export type Change<Value = number> =
   | {
       readonly kind: 'put';
@@ -35,7 +40,9 @@ export type Operation<Value = number> =
       readonly kind: 'put';
       readonly key: Key;
       readonly value: Value;
-      /** The lease with which the key disappears. Without one, the key loses the lease that it had. */
+      /**
+       * The lease with which the key disappears. Without one, the key loses the lease that it had.
+       */
       readonly lease?: LeaseId | null;
       /** Whether the reply contains the key as it was before. */
       readonly prevKv?: boolean;
@@ -49,7 +56,10 @@ export type Operation<Value = number> =
 
 /** Which keys a range returns, and in which order. A bound of 0 is no bound, as in etcd. */
 export interface RangeFilters {
-  /** By default, `createRevision`; etcd's own default is `key`. In the role `etcd`, keys that are equal in it come in any order. */
+  /**
+   * By default, `createRevision`; etcd's own default is `key`. In the role `etcd`, keys that are
+   * equal in it come in any order.
+   */
   readonly sortBy?: 'key' | 'createRevision' | 'modRevision' | 'version' | 'value';
   /** Whether the order is descending. False by default. */
   readonly descending?: boolean;
@@ -68,8 +78,9 @@ export interface RangeFilters {
 }
 
 /**
- * A condition of a transaction, about one field of a key, or of every key under a prefix. A missing key has the revisions
- * and the version 0, and no lease. Any comparison of its value is false. Values are compared as text, so 10 is less than 9.
+ * A condition of a transaction, about one field of a key, or of every key under a prefix. A missing
+ * key has the revisions and the version 0, and no lease. Any comparison of its value is false.
+ * Values are compared as text, so 10 is less than 9.
  */
 export type Compare<Value = number> = KeyRange & {
   /** How the key's field relates to the given one; `=` by default. */
@@ -83,9 +94,10 @@ export type Compare<Value = number> = KeyRange & {
   );
 
 /**
- * Client to server: execute the first list of operations if all comparisons are true, and the second list otherwise,
- * atomically. A single put, delete or range is a transaction without comparisons. A list can't put a key twice, or put and
- * delete it: that ends the check with an error, as etcd refuses it.
+ * Client to server: execute the first list of operations if all comparisons are true, and the
+ * second list otherwise, atomically. A single put, delete or range is a transaction without
+ * comparisons. A list can't put a key twice, or put and delete it: that ends the check with an
+ * error, as etcd refuses it.
  */
 export type Txn<Value = number> = {
   readonly type: 'txn';
@@ -111,7 +123,10 @@ export type LeaseNotFound = { readonly type: 'leaseNotFound'; readonly call: num
 /** Client to server: send me all changes from this revision on; 0 means from now on. */
 export type Watch = {
   readonly type: 'watch';
-  /** The number of the watch, which its events repeat. It replaces the client's watch with the same number. */
+  /**
+   * The number of the watch, which its events repeat. It replaces the client's watch with the same
+   * number.
+   */
   readonly watch: number;
   /** The prefix of the keys. */
   readonly under: Key;
@@ -121,7 +136,10 @@ export type Watch = {
 };
 /** Client to server: like {@link Watch}, for a single key. */
 export type WatchKey = Omit<Watch, 'under'> & { readonly key: Key };
-/** Client to server: close a watch. There is no reply, and its events that are in flight still arrive. */
+/**
+ * Client to server: close a watch. There is no reply, and its events that are in flight still
+ * arrive.
+ */
 export type WatchCancel = { readonly type: 'watchCancel'; readonly watch: number };
 /** All changes of the watched keys in one revision. */
 export type WatchResponse<Value = number> = {
@@ -152,7 +170,10 @@ export type LeaseGrant = Numbered & {
   readonly lease: LeaseId;
   /** Its time to live in milliseconds, like the delays of charts. By default, the role's `ttl`. */
   readonly ttl?: number;
-  /** Whether the client's library renews the lease as long as the client runs. Otherwise, the chart has to. */
+  /**
+   * Whether the client's library renews the lease as long as the client runs. Otherwise, the chart
+   * has to.
+   */
   readonly keepAlive?: boolean;
 };
 /** The lease was not created, because it exists already. */
@@ -193,7 +214,8 @@ type WatchWithDefaults<Full> = Omit<Full, 'watch' | 'startRevision'> &
   Partial<Pick<Watch, 'watch' | 'startRevision'>>;
 
 /**
- * Every message that the role `etcd` sends: replies, failures and watch events. `Value` is the type of the stored values.
+ * Every message that the role `etcd` sends: replies, failures and watch events. `Value` is the type
+ * of the stored values.
  *
  * @example
  * setup({ types: { events: {} as Received<EtcdResponse<string>> } });

@@ -5,8 +5,8 @@ import { serverOf, callGuards, guarded, nextCall, reads, unguarded } from './req
 import type { Calling } from './requests.ts';
 
 /**
- * A queue of keys under a path. A process that has created a key waits until all older ones are deleted. The charts of
- * the lock and of the election share these guards and actions.
+ * A queue of keys under a path. A process that has created a key waits until all older ones are
+ * deleted. The charts of the lock and of the election share these guards and actions.
  *
  * Source: etcd 2024, `client/v3/concurrency`, `key.go`, waitDeletes.
  * Differs: a watch starts at the revision after the one that was read, not at that one.
@@ -130,8 +130,8 @@ export function isRefused(
 }
 
 /**
- * Whether the first key of a queue belongs to a process that has crashed or lost its session. Its lease would expire, but a
- * model limits the number of expirations.
+ * Whether the first key of a queue belongs to a process that has crashed or lost its session. Its
+ * lease would expire, but a model limits the number of expirations.
  */
 export function awaitsExpiry(
   [first]: readonly KeyValue[],
@@ -170,7 +170,8 @@ export function waitingFor<const First extends string>(first: First) {
 }
 
 /**
- * Deletes the key. The reply can be late or lost, so the process repeats the request once, and both may be executed.
+ * Deletes the key. The reply can be late or lost, so the process repeats the request once, and both
+ * may be executed.
  */
 export const leaving = {
   entry: ['nextCall', 'deleteKey'],

@@ -54,8 +54,8 @@ export function putsOrReads<Value = number>(call: number, put: Put<Value>): Txn<
 }
 
 /**
- * A transaction that creates a key, or reads it if it exists. In both cases, it also reads the oldest key under the
- * same path.
+ * A transaction that creates a key, or reads it if it exists. In both cases, it also reads the
+ * oldest key under the same path.
  */
 export function putsUnlessThere<Value = number>(call: number, put: Put<Value>): Txn<Value> {
   const txn = putsOrReads(call, put);

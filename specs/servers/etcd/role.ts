@@ -30,27 +30,43 @@ export { guarded, putsOrReads, putsUnlessThere, reads, unguarded } from './reque
 
 /** What can happen to etcd in a model. */
 export interface EtcdOptions {
-  /** Leases that exist at the start, each named after the process that owns it. Only `expiries` makes them expire. */
+  /**
+   * Leases that exist at the start, each named after the process that owns it. Only `expiries`
+   * makes them expire.
+   */
   readonly leases?: readonly ProcessId[];
   /** How many of the `leases` can expire, at any moment; 0 by default. */
   readonly expiries?: number;
   /**
-   * Processes that start with a lease of their name, which their client library renews. It may expire at any moment, and
-   * it must once its process has crashed, or while it is paused or cut off.
+   * Processes that start with a lease of their name, which their client library renews. It may
+   * expire at any moment, and it must once its process has crashed, or while it is paused or cut
+   * off.
    */
   readonly sessions?: readonly ProcessId[];
-  /** The time to live of `sessions`, and of leases that are granted without one, in milliseconds; 30 by default. */
+  /**
+   * The time to live of `sessions`, and of leases that are granted without one, in milliseconds; 30
+   * by default.
+   */
   readonly ttl?: number;
-  /** The time between two renewals of a lease by a client library, in milliseconds; a third of its time to live by default. */
+  /**
+   * The time between two renewals of a lease by a client library, in milliseconds; a third of its
+   * time to live by default.
+   */
   readonly heartbeatMs?: number;
-  /** How many compactions there are; 0 by default. A compaction cancels the watches that have fallen behind. */
+  /**
+   * How many compactions there are; 0 by default. A compaction cancels the watches that have fallen
+   * behind.
+   */
   readonly compactions?: number;
   /**
-   * If true, a client's requests keep their order. If false, messages travel over the protocol's network. By default,
-   * concurrent calls can overtake each other, as in gRPC.
+   * If true, a client's requests keep their order. If false, messages travel over the protocol's
+   * network. By default, concurrent calls can overtake each other, as in gRPC.
    */
   readonly ordered?: boolean;
-  /** Whether a client's library sends a request again if a crash has lost its reply; true by default, as in `etcd3`. */
+  /**
+   * Whether a client's library sends a request again if a crash has lost its reply; true by
+   * default, as in `etcd3`.
+   */
   readonly resends?: boolean;
 }
 
@@ -82,8 +98,9 @@ const options = shape.refined(
 );
 
 /**
- * etcd, as a role of your protocol. Its processes send it a `txn`, a `watch`, or a request for a lease. Its data survives
- * a crash. `Value` is the type of the stored values, as properties see them: `etcd<string>()`.
+ * etcd, as a role of your protocol. Its processes send it a `txn`, a `watch`, or a request for a
+ * lease. Its data survives a crash. `Value` is the type of the stored values, as properties see
+ * them: `etcd<string>()`.
  *
  * @throws FaultlineError `FL108` for an unknown or invalid option.
  *
@@ -190,7 +207,10 @@ type EtcdChart<Value> = ServerChart<
   Sent<api.EtcdResponse<Value> | api.WatchProgress> | api.Observation
 >;
 
-/** A server with an order for the ranges that name none. Keys of one transaction have the same create revision, so they tie. */
+/**
+ * A server with an order for the ranges that name none. Keys of one transaction have the same
+ * create revision, so they tie.
+ */
 const sortingBy = (order: 'key' | 'createRevision', chart: typeof server, hasTies = false) =>
   chart.provide({
     actions: {
@@ -228,7 +248,10 @@ function termsOf(
   return leases.includes(lease) ? undefined : { ttl };
 }
 
-/** A server whose clients can restart. Their watches and their streams of keep-alives end with their connection. */
+/**
+ * A server whose clients can restart. Their watches and their streams of keep-alives end with their
+ * connection.
+ */
 function withClosedStreams(chart: AnyStateMachine, options: LeaseOptions): AnyStateMachine {
   const forgetClient = assign(({ context, event: { from } }: Step<Received<EventObject>>) => {
     const { [from]: _closed, ...watchers } = context.watchers;
@@ -243,7 +266,9 @@ function withClosedStreams(chart: AnyStateMachine, options: LeaseOptions): AnySt
   });
 }
 
-/** A server whose clients choose the time to live of a lease, and whether their library renews it. */
+/**
+ * A server whose clients choose the time to live of a lease, and whether their library renews it.
+ */
 function withLeaseTerms(chart: typeof server, options: LeaseOptions): typeof server {
   const { leases, sessions, ttl } = options;
   const timersOf = (store: Store, lease: api.LeaseId) => {

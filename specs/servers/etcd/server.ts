@@ -74,9 +74,10 @@ function without<Value>(
  *
  * Source: etcd 2024, "KV API guarantees" and "etcd API".
  * Left out: the members of the cluster and their consensus protocol, and reads of old revisions.
- * Differs: a watch sends all changes immediately, unless the watcher is marked as slow. A client has one watch, which its
- * next one replaces. A request for a lease that exists gets no reply. A range lists the keys of one transaction
- * in the order in which they were written, not by name. `role.ts` has none of the last three differences.
+ * Differs: a watch sends all changes immediately, unless the watcher is marked as slow. A client
+ * has one watch, which its next one replaces. A request for a lease that exists gets no reply. A
+ * range lists the keys of one transaction in the order in which they were written, not by name.
+ * `role.ts` has none of the last three differences.
  */
 export const server = setup({
   types: {
@@ -145,7 +146,8 @@ export const server = setup({
     }),
     countExpiry: assign({ expiriesLeft: ({ context }) => context.expiriesLeft - 1 }),
     endLease: raise((_, { lease }: Lease) => ({ type: 'leaseOver', lease })),
-    // The holder of a lease sends keep-alives, so it learns from the next reply that the lease has expired.
+    // The holder of a lease sends keep-alives, so it learns from the next reply that the lease has
+    // expired.
     notifyHolder: send((_, { lease }: Lease) => lease, { type: 'leaseExpired' }),
     dropLease: enqueueActions(({ context, enqueue }, { lease }: Lease) => {
       enqueue.assign({ store: withoutLease(context.store, lease) });

@@ -80,7 +80,10 @@ function comparedIn(field: keyof api.KeyValue, keyValue: Partial<api.KeyValue>):
   return (field === 'value' ? storedText(keyValue.value) : keyValue[field]) ?? '';
 }
 
-/** Negative if the field of the first key is less than that of the second. Keys and values are compared as bytes. */
+/**
+ * Negative if the field of the first key is less than that of the second. Keys and values are
+ * compared as bytes.
+ */
 function orderIn(field: keyof api.KeyValue, ...both: Partial<api.KeyValue>[]): number {
   const [one = '', other = ''] = both.map((keyValue) => comparedIn(field, keyValue));
   if (one === other) return 0;
@@ -88,7 +91,10 @@ function orderIn(field: keyof api.KeyValue, ...both: Partial<api.KeyValue>[]): n
   return one < other ? -1 : 1;
 }
 
-/** UTF-8 sorts like code points. JavaScript's `<` compares UTF-16 units, which puts an emoji before U+FF5E. */
+/**
+ * UTF-8 sorts like code points. JavaScript's `<` compares UTF-16 units, which puts an emoji before
+ * U+FF5E.
+ */
 export function byteOrder(one: string, other: string): number {
   let at = 0;
   while (at < one.length && one[at] === other[at]) at += 1;
@@ -120,7 +126,8 @@ interface Outcome {
 /**
  * Executes a transaction. All its changes have the same revision.
  *
- * @throws Error if etcd refuses it, whatever the store contains: one of its lists puts a key twice, or puts and deletes it.
+ * @throws Error if etcd refuses it, whatever the store contains: one of its lists puts a key twice,
+ *   or puts and deletes it.
  */
 export function execute(store: Store, transaction: Transaction): Outcome {
   const nothing: Outcome = { store, found: [] };
@@ -143,7 +150,10 @@ export function resultOf(store: Store, transaction: Transaction): Result {
   return { succeeded: succeeds(store, transaction), revision: after.revision, found };
 }
 
-/** The ties in the result of a transaction. etcd sorts with Go's `sort.Sort`, which isn't stable, and applies the limit afterward. */
+/**
+ * The ties in the result of a transaction. etcd sorts with Go's `sort.Sort`, which isn't stable,
+ * and applies the limit afterward.
+ */
 export function tiesOfRanges(
   store: Store,
   transaction: Transaction,
@@ -173,7 +183,9 @@ export function isWithin(key: api.Key, range: api.KeyRange): boolean {
   return isPrefix(range) ? isUnder(key, range.under) : isSame(key, range.key);
 }
 
-/** Whether a range is a prefix, and not a single key. A field that is undefined counts as absent. */
+/**
+ * Whether a range is a prefix, and not a single key. A field that is undefined counts as absent.
+ */
 export function isPrefix(range: api.KeyRange): range is { readonly under: api.Key } {
   return 'under' in range && Array.isArray(range.under);
 }
@@ -225,7 +237,10 @@ export function changesAt(
   return changes.filter((change) => isUnder(keyOf(change), under));
 }
 
-/** Stands for changes that the history lacks. Only zones shorten the history, and they notice this call. */
+/**
+ * Stands for changes that the history lacks. Only zones shorten the history, and they notice this
+ * call.
+ */
 export function readForgotten(): readonly api.Change[] {
   return [];
 }
@@ -300,7 +315,8 @@ export function withChange(
 function rangeOf(store: Store, range: api.KeyRange & api.RangeFilters): readonly api.KeyValue[] {
   const { only, sortBy = 'createRevision', descending = only === 'last' } = range;
   const { limit = only === undefined ? 0 : 1 } = range;
-  // The recipes name no order, and keep their copies of keys in the order in which a transaction has written them.
+  // The recipes name no order, and keep their copies of keys in the order in which a transaction
+  // has written them.
   const tieIn = (...both: api.KeyValue[]) =>
     range.sortBy === undefined ? 0 : orderIn('key', ...both);
   const isBetween = (revision: number, min = 0, max = 0) =>

@@ -123,7 +123,8 @@ export function withManyWatches(chart: typeof server): typeof server {
       serving: {
         on: {
           watchCancel: { actions: closeWatch },
-          // A watch's own stream delays its events. Only compactions need more: see `withSlowWatches`.
+          // A watch's own stream delays its events. Only compactions need more: see
+          // `withSlowWatches`.
           fallBehind: undefined,
           catchUp: undefined,
           tellProgress: undefined,
@@ -150,7 +151,10 @@ export function restoresIn(context: Context): readonly Restore[] {
   }));
 }
 
-/** A server at which watches go on after the last revision that they have seen, unless the next one has been compacted. */
+/**
+ * A server at which watches go on after the last revision that they have seen, unless the next one
+ * has been compacted.
+ */
 export function withRestoring(chart: AnyStateMachine): AnyStateMachine {
   const restore = watchAction<Restore>((step) => {
     const { from, watches, revision } = step.event;
@@ -165,7 +169,10 @@ export function withRestoring(chart: AnyStateMachine): AnyStateMachine {
 
 /** The context of a server whose watches can fall behind. */
 interface LaggingContext extends Context {
-  /** Whether watches have caught up since the last compaction. One lag for each compaction rules out endless lagging. */
+  /**
+   * Whether watches have caught up since the last compaction. One lag for each compaction rules out
+   * endless lagging.
+   */
   readonly hasCaughtUp?: true | undefined;
 }
 
@@ -175,9 +182,13 @@ export interface WatchLag extends Slow {
   readonly watch: number;
 }
 
-/** A watch only falls behind if a compaction can follow. Otherwise, a lag is the same as a delay of its events. */
+/**
+ * A watch only falls behind if a compaction can follow. Otherwise, a lag is the same as a delay of
+ * its events.
+ */
 export function lagStimuli(context: LaggingContext): readonly WatchLag[] {
-  // A check warns if `stimuli` reads a field that the context never has, so the optional fields are read from copies.
+  // A check warns if `stimuli` reads a field that the context never has, so the optional fields are
+  // read from copies.
   const { compactionsLeft, hasCaughtUp } = { ...context };
   if (compactionsLeft === 0 || hasCaughtUp) return [];
   return Object.keys(context.watchers).flatMap((watcher) =>
@@ -192,8 +203,9 @@ function isBehind({ nextRevision }: OpenWatch): boolean {
 }
 
 /**
- * A server whose watches can fall behind. A compaction cancels a watch if it discards the watch's next revision. The
- * other watches catch up with a timer of 0 ms, because a stimulus wouldn't be fair.
+ * A server whose watches can fall behind. A compaction cancels a watch if it discards the watch's
+ * next revision. The other watches catch up with a timer of 0 ms, because a stimulus wouldn't be
+ * fair.
  *
  * Source: etcd 2024, "etcd API", the field `compact_revision` of a `WatchResponse`.
  */
@@ -250,7 +262,8 @@ function resumeWatches(step: WatchStep, isChosen: (open: OpenWatch) => boolean):
 }
 
 /**
- * Sends the events that some watches have missed, and cancels those whose next revision has been compacted. Returns the others.
+ * Sends the events that some watches have missed, and cancels those whose next revision has been
+ * compacted. Returns the others.
  *
  * @param next - The next revision of the watches that aren't behind.
  */

@@ -10,7 +10,10 @@ export interface BlockedPop {
   readonly timer?: string;
 }
 
-/** Redis would hold the request back on the same connection, and execute it on another. The role can't tell which is meant. */
+/**
+ * Redis would hold the request back on the same connection, and execute it on another. The role
+ * can't tell which is meant.
+ */
 export function requireUnblocked(blocked: readonly BlockedPop[], client: ProcessId): void {
   const pop = blocked.find(({ from }) => from === client);
   if (pop === undefined) return;
@@ -26,7 +29,8 @@ export function blockedPop(request: BlockedPop, others: readonly BlockedPop[]): 
   const { from, args, call } = request;
   const pop = { from, args, ...(call !== undefined && { call }) };
   if (popTimeoutMs(request) === 0) return pop;
-  // The lowest free number keeps the states finite, and the names of symmetric clients out of the timers.
+  // The lowest free number keeps the states finite, and the names of symmetric clients out of the
+  // timers.
   let number = 1;
   while (others.some(({ timer }) => timer === `blocked ${number}`)) number += 1;
   return { ...pop, timer: `blocked ${number}` };
@@ -38,11 +42,13 @@ export function popTimeoutMs({ args }: BlockedPop): number {
 }
 
 /**
- * The blocked commands that Redis executes again after a whole request: list by list, and first come, first served. The
- * caller executes each before it takes the next. A command pops from the first of its own keys that has a value, which
- * may be another list than the one that woke it. Before version 7.2, Redis popped from the list that woke it.
+ * The blocked commands that Redis executes again after a whole request: list by list, and first
+ * come, first served. The caller executes each before it takes the next. A command pops from the
+ * first of its own keys that has a value, which may be another list than the one that woke it.
+ * Before version 7.2, Redis popped from the list that woke it.
  *
- * Source: Redis 2025, "BLPOP", "What key is served first? What client? What element?"; redis/redis#11012.
+ * Source: Redis 2025, "BLPOP", "What key is served first? What client? What element?";
+ * redis/redis#11012.
  */
 export function* readyPops(keys: Keyspace, blocked: readonly BlockedPop[]): Iterable<BlockedPop> {
   const waiting = new Set(blocked);

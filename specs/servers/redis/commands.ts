@@ -1,7 +1,10 @@
 import { FaultlineError, type ProcessId } from '#faultline';
 import { shape, type Shape } from '#faultline/internal';
 
-/** A command as you would type it: `['SET', 'lock', id, 'NX', 'PX', 10_000]`. Redis stores numbers as strings. */
+/**
+ * A command as you would type it: `['SET', 'lock', id, 'NX', 'PX', 10_000]`. Redis stores numbers
+ * as strings.
+ */
 export type RedisArgs = readonly (string | number)[];
 
 /** The result of a command: `'OK'`, a string, an integer, a list, or `null` for nil. */
@@ -15,7 +18,10 @@ export interface RedisEntry {
   readonly value: Content;
   /** The time to live that it was last given, in milliseconds. Without one, it doesn't expire. */
   readonly px?: number;
-  /** The id of its timer, if that isn't `ttl key`, because a replica still has an earlier time to live. */
+  /**
+   * The id of its timer, if that isn't `ttl key`, because a replica still has an earlier time to
+   * live.
+   */
   readonly timer?: string;
 }
 
@@ -25,8 +31,9 @@ export function keyTimer(key: string, entry: RedisEntry | undefined): string | u
 }
 
 /**
- * The keys that each client watches. Its next transaction fails after `null`, which means that one of them has changed. It
- * also fails after an empty list, which means that a crash has ended the watch, unless the client sends a new `WATCH`.
+ * The keys that each client watches. Its next transaction fails after `null`, which means that one
+ * of them has changed. It also fails after an empty list, which means that a crash has ended the
+ * watch, unless the client sends a new `WATCH`.
  */
 export type RedisWatches = Readonly<Record<ProcessId, readonly string[] | null>>;
 
@@ -38,7 +45,9 @@ export type RedisWatches = Readonly<Record<ProcessId, readonly string[] | null>>
 export class Keyspace {
   /** The keys that were written. */
   readonly written = new Set<string>();
-  /** The keys that have become lists, in this order. Clients that are blocked on them can be served. */
+  /**
+   * The keys that have become lists, in this order. Clients that are blocked on them can be served.
+   */
   readonly newLists = new Set<string>();
   readonly #entries: Map<string, RedisEntry>;
   /** The keys that were deleted, or whose time to live was set or removed. */
@@ -244,7 +253,10 @@ function pop(keys: Keyspace, key: string, side: string): string | null {
   return list.at(isLeft(side) ? 0 : -1) ?? null;
 }
 
-/** Pops from the first of these lists that exists. Blocking is up to the role, since a transaction or a script never blocks. */
+/**
+ * Pops from the first of these lists that exists. Blocking is up to the role, since a transaction
+ * or a script never blocks.
+ */
 function popFirst(keys: Keyspace, names: readonly string[], side: string): RedisValue {
   const key = names.find((name) => keys.list(name).length > 0);
   return key === undefined ? null : [key, pop(keys, key, side)];
@@ -363,7 +375,10 @@ const useEval =
 const useDeadline = 'store the deadline, Date.now() + ttl, in a key. This needs a timed model.';
 const sendAlone = 'send it as a "command" of its own, before the transaction.';
 
-/** The fixes for well-known commands that the role lacks, or that a transaction or a script can't contain. */
+/**
+ * The fixes for well-known commands that the role lacks, or that a transaction or a script can't
+ * contain.
+ */
 const substitutes: Readonly<Record<string, string>> = {
   MULTI: useExec,
   EXEC: useExec,

@@ -19,24 +19,35 @@ export interface RedisDataset extends Stored {
 /** The context of a Redis server. The optional fields are missing until they are used. */
 export interface RedisContext extends RedisDataset {
   readonly watches?: RedisWatches;
-  /** The watches of closed connections whose transactions are still in flight, by `lateConnection`. */
+  /**
+   * The watches of closed connections whose transactions are still in flight, by `lateConnection`.
+   */
   readonly lateWatches?: readonly RedisWatches[];
-  /** The last snapshot. Only a server that can crash, and that has the default persistence, takes snapshots. */
+  /**
+   * The last snapshot. Only a server that can crash, and that has the default persistence, takes
+   * snapshots.
+   */
   readonly saved?: RedisDataset;
   /** The clients that wait in `BLPOP` or `BRPOP`, in the order of their arrival. */
   readonly blocked?: readonly BlockedPop[];
-  /** One replica for each remaining failover, in the order of their promotion. None is ahead of an earlier one. */
+  /**
+   * One replica for each remaining failover, in the order of their promotion. None is ahead of an
+   * earlier one.
+   */
   readonly replicas?: readonly RedisDataset[];
   /**
-   * The data before each pop that the last request has unblocked, oldest first. Each pop is a write of its own, so a
-   * replica can have the push without the pop.
+   * The data before each pop that the last request has unblocked, oldest first. Each pop is a write
+   * of its own, so a replica can have the push without the pop.
    */
   readonly beforePops?: readonly RedisDataset[];
   /** The server that the last failover has replaced, if it still serves some clients. */
   readonly oldPrimary?: OldPrimary;
   /** The connections that a failover breaks while they have requests without a reply. */
   readonly unanswered?: readonly BrokenConnection[];
-  /** The failure that hits the next request. A stimulus can't name its client, because a server doesn't know its clients. */
+  /**
+   * The failure that hits the next request. A stimulus can't name its client, because a server
+   * doesn't know its clients.
+   */
   readonly nextFailure?: 'disconnect' | 'useOldPrimary' | undefined;
 }
 
@@ -63,16 +74,21 @@ type Collect<Event extends EventObject> = Parameters<
 /** The part of an action's arguments that changes the server. */
 export type RedisStep = Pick<Parameters<Collect<EventObject>>[0], 'context' | 'enqueue'>;
 
-/** An action that the role adds. It has more data and events than the types of the lock's server know. */
+/**
+ * An action that the role adds. It has more data and events than the types of the lock's server
+ * know.
+ */
 export function redisAction<Event extends EventObject = EventObject>(collect: Collect<Event>) {
   return enqueueActions(collect);
 }
 
 /**
- * Changes the context, and keeps one timer running for each time to live that the server or a replica has.
+ * Changes the context, and keeps one timer running for each time to live that the server or a
+ * replica has.
  *
- * Redis stores the time at which a key expires, but a chart can't read how long a timer has left. So the timer of a
- * deleted or extended key keeps running while a failover or a crash can bring the key back.
+ * Redis stores the time at which a key expires, but a chart can't read how long a timer has left.
+ * So the timer of a deleted or extended key keeps running while a failover or a crash can bring the
+ * key back.
  *
  * @param restarted - The timers that start again even if they are running.
  */
@@ -122,7 +138,10 @@ function copiesIn({
   ];
 }
 
-/** The first of `ttl key`, `ttl2 key`, … that no copy of the data uses. The timers of the built-in lock have no key. */
+/**
+ * The first of `ttl key`, `ttl2 key`, … that no copy of the data uses. The timers of the built-in
+ * lock have no key.
+ */
 export function freeExpiryTimer(context: RedisContext, key?: string) {
   const taken = expiriesIn({ key: null, fence: 0, replicas: copiesIn(context) });
   for (let number = 1; ; number += 1) {

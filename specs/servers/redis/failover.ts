@@ -30,19 +30,28 @@ import type { RedisRequest } from './role.ts';
 import type { RedisScript } from './scripts.ts';
 import type { server } from '../../redis-lock/spec.ts';
 
-/** The next `count` replicas receive all writes so far, except the last `popsBehind` pops of unblocked clients. */
+/**
+ * The next `count` replicas receive all writes so far, except the last `popsBehind` pops of
+ * unblocked clients.
+ */
 export interface RedisCatchUp {
   readonly type: 'catchUp';
   readonly count: number;
   readonly popsBehind: number;
 }
 
-/** The next replica replaces the server. `keys` and `lock` only tell the reader of a trace which writes are lost. */
+/**
+ * The next replica replaces the server. `keys` and `lock` only tell the reader of a trace which
+ * writes are lost.
+ */
 export interface RedisFailover {
   readonly type: 'failover';
   readonly keys: Readonly<Record<string, 'write' | 'deletion'>>;
   readonly lock: boolean;
-  /** Whether the next `exec` of a watching client runs unguarded, as with ioredis. Otherwise it fails, as with node-redis. */
+  /**
+   * Whether the next `exec` of a watching client runs unguarded, as with ioredis. Otherwise it
+   * fails, as with node-redis.
+   */
   readonly endsWatches?: boolean;
   /** Whether the old primary keeps running. The watches stay there, so the new primary has none. */
   readonly keepsOldPrimary?: boolean;
@@ -55,8 +64,9 @@ interface FailoverOptions {
 }
 
 /**
- * A server that a replica can replace. A replica has the data of some earlier moment, so a failover loses any suffix of
- * the writes. Unlike a list of all writes, these copies keep the number of states finite.
+ * A server that a replica can replace. A replica has the data of some earlier moment, so a failover
+ * loses any suffix of the writes. Unlike a list of all writes, these copies keep the number of
+ * states finite.
  *
  * Source: Redis 2025, "Redis replication".
  * Left out: `WAIT`, and the time that a failover takes.
@@ -68,7 +78,8 @@ export function withFailovers(chart: typeof server, serve: unknown, options: Fai
     on: {
       catchUp: { actions: catchUp },
       failover: [
-        // Leaving the state `present` releases the lock's timer, so the old primary takes its copy in a transition of its own.
+        // Leaving the state `present` releases the lock's timer, so the old primary takes its copy
+        // in a transition of its own.
         { guard: keepsOldPrimary, actions: keepOldPrimary },
         {
           target: '.starting',
@@ -96,7 +107,10 @@ function keepsOldPrimary({ event }: { readonly event: RedisFailover }): boolean 
   return event.keepsOldPrimary === true;
 }
 
-/** A server that first decides whether a request goes to the old primary or over a broken connection. */
+/**
+ * A server that first decides whether a request goes to the old primary or over a broken
+ * connection.
+ */
 function withRouting(chart: AnyStateMachine, options: FailoverOptions): AnyStateMachine {
   const route = redisAction<Received<RedisRequest>>((step) => {
     const { context, event, enqueue } = step;
@@ -136,7 +150,10 @@ function needsRouting(step: {
   return !('isRouted' in event) && !runsLate(event);
 }
 
-/** A server whose lock keeps aging in the copies of its data. A timer of `after` would end with its state. */
+/**
+ * A server whose lock keeps aging in the copies of its data. A timer of `after` would end with its
+ * state.
+ */
 export function withAgingLock(chart: typeof server, ttl: number) {
   const startLockTimer = redisAction((step) => {
     const { context } = step;
@@ -187,7 +204,8 @@ export function failoverStimuli(
   given: RedisContext,
   splitBrain: boolean,
 ): readonly (RedisFailover | RedisCatchUp | RedisDisconnect | RedisUseOldPrimary)[] {
-  // A check warns if `stimuli` reads a field that the context never has, so the optional fields are read from a copy.
+  // A check warns if `stimuli` reads a field that the context never has, so the optional fields are
+  // read from a copy.
   const context = { ...given };
   const mayStray = context.oldPrimary !== undefined && context.nextFailure === undefined;
   return [
@@ -237,7 +255,8 @@ function lostWrites(
 }
 
 function textsOf(dataset: RedisDataset) {
-  // A check warns if `stimuli` reads a field that the context never has, so the optional fields are read from a copy.
+  // A check warns if `stimuli` reads a field that the context never has, so the optional fields are
+  // read from a copy.
   const { data = {}, ...lock } = datasetOf({ ...dataset });
   const keys = new Map(Object.entries(data).map(([key, entry]) => [key, sortedText(entry)]));
   return { keys, lock: sortedText(lock) };

@@ -1,6 +1,6 @@
 /**
- * A primary that keeps running after a failover has replaced it. It serves the clients that haven't used the new primary
- * yet: their reads are stale, and their writes never reach the new primary.
+ * A primary that keeps running after a failover has replaced it. It serves the clients that haven't
+ * used the new primary yet: their reads are stale, and their writes never reach the new primary.
  *
  * Source: Redis 2025, "High availability with Redis Sentinel", "Consistency under partitions".
  * Differs: a client that would block at the old primary moves to the new one.
@@ -57,7 +57,10 @@ export function leaveOldPrimary(
   });
 }
 
-/** The action for a client that has restarted. It may connect to the old primary again, with an outdated address. */
+/**
+ * The action for a client that has restarted. It may connect to the old primary again, with an
+ * outdated address.
+ */
 export const forgetAtOldPrimary = redisAction<Received<EventObject>>(
   ({ context, event, enqueue }) => {
     const { oldPrimary } = context;
@@ -68,7 +71,10 @@ export const forgetAtOldPrimary = redisAction<Received<EventObject>>(
   },
 );
 
-/** Executes a request at the old primary. Returns false, and does nothing, if the request has to go to the new one. */
+/**
+ * Executes a request at the old primary. Returns false, and does nothing, if the request has to go
+ * to the new one.
+ */
 export function serveAtOldPrimary(
   step: RedisStep,
   request: Received<RedisRequest>,

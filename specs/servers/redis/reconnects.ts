@@ -1,7 +1,8 @@
 /**
- * The connections that a failover breaks. A role can't take back a reply that is in flight, so the failure `disconnect`
- * comes first: the client's requests then run without replies. The failover follows, and the client library sends these
- * requests again. Both steps are timers of 0 ms, because a stimulus wouldn't be fair.
+ * The connections that a failover breaks. A role can't take back a reply that is in flight, so the
+ * failure `disconnect` comes first: the client's requests then run without replies. The failover
+ * follows, and the client library sends these requests again. Both steps are timers of 0 ms,
+ * because a stimulus wouldn't be fair.
  *
  * Source: ioredis 5, the option `autoResendUnfulfilledCommands`.
  */
@@ -11,7 +12,10 @@ import { redisAction, type RedisContext, type RedisStep } from './datasets.ts';
 import type { RedisRequest } from './role.ts';
 import type { Token } from '../../redis-lock/spec.ts';
 
-/** The connection of a blocked client breaks. Without `client`, the connection of the next request breaks. */
+/**
+ * The connection of a blocked client breaks. Without `client`, the connection of the next request
+ * breaks.
+ */
 export interface RedisDisconnect {
   readonly type: 'disconnect';
   readonly client?: ProcessId;
@@ -22,7 +26,10 @@ export interface BrokenConnection {
   readonly from: ProcessId;
   /** The requests without a reply, oldest first. */
   readonly requests: readonly Received<RedisRequest>[];
-  /** The ID of the timer with which the library resends the next request. It starts at the failover, and new requests wait for it. */
+  /**
+   * The ID of the timer with which the library resends the next request. It starts at the failover,
+   * and new requests wait for it.
+   */
   readonly timer?: string;
 }
 
@@ -86,7 +93,10 @@ const disconnect = redisAction<RedisDisconnect>((step) => {
   setUnanswered(step, [...unanswered, { from: client, requests }]);
 });
 
-/** Lets the current primary execute some requests, unless their client waits to reconnect. A broken connection keeps them. */
+/**
+ * Lets the current primary execute some requests, unless their client waits to reconnect. A broken
+ * connection keeps them.
+ */
 export function sendToPrimary(
   step: RedisStep,
   from: ProcessId,
@@ -136,7 +146,8 @@ const reconnect = redisAction<{ readonly type: 'reconnect'; readonly timer: stri
   const others = unanswered.filter((one) => one !== broken);
   const ended = { context: { ...context, unanswered: others }, enqueue };
   enqueue.assign({ unanswered: others });
-  // One request at a time lets other steps come between them. If the connection breaks again, it keeps all of them.
+  // One request at a time lets other steps come between them. If the connection breaks again, it
+  // keeps all of them.
   const count = nextFailure === 'disconnect' ? broken.requests.length : 1;
   const requests = broken.requests.slice(count);
   if (requests.length > 0) setUnanswered(ended, [...others, { ...broken, requests }]);
@@ -156,7 +167,10 @@ const restartTimers = redisAction(({ context, enqueue }) => {
     setUnanswered({ context: { ...context, unanswered: [] }, enqueue }, unanswered);
 });
 
-/** Changes the broken connections, and keeps a timer running for the next step of each: the failover, or the reconnect. */
+/**
+ * Changes the broken connections, and keeps a timer running for the next step of each: the
+ * failover, or the reconnect.
+ */
 function setUnanswered(
   { context, enqueue }: RedisStep,
   unanswered: readonly BrokenConnection[],

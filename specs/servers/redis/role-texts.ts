@@ -50,7 +50,10 @@ function contentText(value: RedisValue | RedisEntry['value']): string {
 
 type Keys = RedisDataset['data'];
 
-/** The changes of the lock, of the keys, of the next replica and of an old primary. The commands imply the others. */
+/**
+ * The changes of the lock, of the keys, of the next replica and of an old primary. The commands
+ * imply the others.
+ */
 export function redisChangeTexts(name: string, before: never, after: never): readonly string[] {
   if (name === 'key') return [lockText(after)];
   if (name === 'data') return keyTexts(before, after);

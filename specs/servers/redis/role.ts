@@ -46,11 +46,16 @@ export type {
 } from '../../redis-lock/options/options.ts';
 export type { RedisScript, RedisScriptResult } from './scripts.ts';
 
-/** Every request that a Redis server accepts. Declare a client's messages as `Sent<RedisRequest>`. */
+/**
+ * Every request that a Redis server accepts. Declare a client's messages as `Sent<RedisRequest>`.
+ */
 export type RedisRequest =
   RedisCommand | RedisExec | RedisEval | lock.Set | lock.CompareAndDelete | lock.CompareAndExpire;
 
-/** Every reply that a Redis server sends. Declare a client's events as `Received<RedisResponse>`. `Value` narrows a `reply`. */
+/**
+ * Every reply that a Redis server sends. Declare a client's events as `Received<RedisResponse>`.
+ * `Value` narrows a `reply`.
+ */
 export type RedisResponse<Value = RedisValue> =
   RedisReply<Value> | lock.Ok | lock.Nil | lock.Extended | lock.NotExtended;
 
@@ -60,7 +65,10 @@ type Numbered = { readonly call?: number };
 /** Client to server: execute one command. */
 export type RedisCommand = Numbered & { readonly type: 'command'; readonly args: RedisArgs };
 
-/** Client to server: `MULTI`, these commands, `EXEC`. The result is `null` if a watched key has changed. */
+/**
+ * Client to server: `MULTI`, these commands, `EXEC`. The result is `null` if a watched key has
+ * changed.
+ */
 export type RedisExec = Numbered & {
   readonly type: 'exec';
   readonly commands: readonly RedisArgs[];
@@ -86,21 +94,33 @@ export interface RedisOptions<Count extends number | undefined> {
   /** How many independent servers there are, as for `role`. */
   readonly count?: Count;
   /**
-   * What a crash keeps. True keeps every write (`appendfsync always`), and false keeps nothing. By default, it keeps the last
-   * snapshot, and so loses any suffix of the writes.
+   * What a crash keeps. True keeps every write (`appendfsync always`), and false keeps nothing. By
+   * default, it keeps the last snapshot, and so loses any suffix of the writes.
    */
   readonly persistent?: boolean;
-  /** How often each server can fail over to a replica, which loses any suffix of the writes and breaks the connections; 0 by default. */
+  /**
+   * How often each server can fail over to a replica, which loses any suffix of the writes and
+   * breaks the connections; 0 by default.
+   */
   readonly failovers?: number;
-  /** Whether the old primary can still serve some clients after a failover; true by default. False assumes that it has stopped. */
+  /**
+   * Whether the old primary can still serve some clients after a failover; true by default. False
+   * assumes that it has stopped.
+   */
   readonly splitBrain?: boolean;
   /** The time to live of the lock if a `set` has no `px`, in milliseconds; 30 by default. */
   readonly ttl?: number;
   /** The scripts that clients can run with `eval`, by name. */
   readonly scripts?: Readonly<Record<string, RedisScript>>;
-  /** Whether each client's connection keeps its order; true by default. If false, messages travel over the protocol's network. */
+  /**
+   * Whether each client's connection keeps its order; true by default. If false, messages travel
+   * over the protocol's network.
+   */
   readonly ordered?: boolean;
-  /** Whether a client's library sends a request again if a crash or a failover has lost its reply; true by default, as in ioredis. */
+  /**
+   * Whether a client's library sends a request again if a crash or a failover has lost its reply;
+   * true by default, as in ioredis.
+   */
   readonly resends?: boolean;
 }
 
@@ -120,8 +140,9 @@ const options = record({
 });
 
 /**
- * Redis servers, as a role of your protocol. Its processes send a `command`, a transaction (`exec`) or a script (`eval`).
- * Each server also has a built-in lock with fencing tokens, for `set`, `compareAndDelete` and `compareAndExpire`.
+ * Redis servers, as a role of your protocol. Its processes send a `command`, a transaction (`exec`)
+ * or a script (`eval`). Each server also has a built-in lock with fencing tokens, for `set`,
+ * `compareAndDelete` and `compareAndExpire`.
  *
  * @throws FaultlineError `FL108` for an unknown or invalid option.
  *
@@ -327,8 +348,9 @@ const forgetClient = redisAction<Closing>(({ context, event, enqueue }) => {
 });
 
 /**
- * A crash ends all watches and blocked pops. A library may send a blocked pop again. It can't restore a watch, but it may
- * refuse the next transaction, as node-redis does. ioredis sends that transaction without its guard.
+ * A crash ends all watches and blocked pops. A library may send a blocked pop again. It can't
+ * restore a watch, but it may refuse the next transaction, as node-redis does. ioredis sends that
+ * transaction without its guard.
  */
 const connection = {
   keys: ['watches'],
@@ -350,7 +372,8 @@ const noteLostWatch = redisAction<Received<EventObject>>(({ context, event, enqu
 function contextFor(failovers: number, hasSnapshots: boolean) {
   return ({ input }: { readonly input: { readonly recovered?: Partial<RedisContext> } }) => {
     const { recovered = {} } = input;
-    // Only `faultline run` and older traces recover watches. A transaction that relies on one fails.
+    // Only `faultline run` and older traces recover watches. A transaction that relies on one
+    // fails.
     const watches = recovered.watches && { watches: withFailed(recovered.watches, () => true) };
     const empty = { key: null, fence: 0 };
     const replicas = Array.from({ length: failovers }, () => datasetOf(empty));

@@ -2,15 +2,18 @@ import { FaultlineError } from '#faultline';
 import { requireShape } from '#faultline/internal';
 import { dataCommand, type Keyspace, type RedisArgs, type RedisValue } from './commands.ts';
 
-/** Stands for a Lua script. `call` executes a command, `call.keys` is `KEYS`, and `args` is `ARGV`. It must be pure, like a guard. */
+/**
+ * Stands for a Lua script. `call` executes a command, `call.keys` is `KEYS`, and `args` is `ARGV`.
+ * It must be pure, like a guard.
+ */
 export type RedisScript = (
   call: ((...args: RedisArgs) => RedisValue) & { readonly keys: readonly string[] },
   ...args: string[]
 ) => RedisScriptResult;
 
 /**
- * A value that a script can return. `undefined` stands for Lua's `nil`. `null` stands for Lua's `false`, because
- * `redis.call` returns `false` for a missing key.
+ * A value that a script can return. `undefined` stands for Lua's `nil`. `null` stands for Lua's
+ * `false`, because `redis.call` returns `false` for a missing key.
  */
 export type RedisScriptResult =
   | string
@@ -24,7 +27,8 @@ export type RedisScriptResult =
 /**
  * Runs a script, and converts its result to a reply.
  *
- * @throws FaultlineError `FL108` for an invalid command, `FL203` for a result that has no equivalent in Redis.
+ * @throws FaultlineError `FL108` for an invalid command, `FL203` for a result that has no
+ *   equivalent in Redis.
  */
 export function runRedisScript(
   scripts: Readonly<Record<string, RedisScript>>,
@@ -43,7 +47,10 @@ export function runRedisScript(
   return toReply(result, name);
 }
 
-/** Since 7.2, Redis writes a very small or large number with more than six decimals like `3.3333333333333335e+4`. */
+/**
+ * Since 7.2, Redis writes a very small or large number with more than six decimals like
+ * `3.3333333333333335e+4`.
+ */
 function toArgument(word: string | number): string {
   if (typeof word === 'string') return word;
   const exponent = Number(word.toExponential().split('e')[1]);

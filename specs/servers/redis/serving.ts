@@ -28,7 +28,10 @@ import { lateWatchesIn, withFailed } from './watches.ts';
 export type DataRequest = Received<RedisCommand | RedisExec | RedisEval>;
 type KeyExpired = RedisExpiry & { readonly type: 'keyExpired' };
 
-/** The action that executes a request, an expiry or the end of a failover, and then serves the blocked clients. */
+/**
+ * The action that executes a request, an expiry or the end of a failover, and then serves the
+ * blocked clients.
+ */
 export function serveAction(scripts: Readonly<Record<string, RedisScript>>, isOrdered: boolean) {
   return redisAction<DataRequest | KeyExpired | RedisFailover>(({ context, event, enqueue }) => {
     const keys = new Keyspace(context.data ?? {}, (key) => freeExpiryTimer(context, key));
@@ -80,8 +83,8 @@ export function serveAction(scripts: Readonly<Record<string, RedisScript>>, isOr
 }
 
 /**
- * Executes a late request, and returns the watches of closed connections after it. A late pop needn't block, because it can
- * also run later.
+ * Executes a late request, and returns the watches of closed connections after it. A late pop
+ * needn't block, because it can also run later.
  */
 function runLate(
   request: DataRequest & LateRequest,

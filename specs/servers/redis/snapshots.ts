@@ -9,7 +9,8 @@ export interface RedisSave {
 }
 
 /**
- * A server with Redis's default persistence. It saves a snapshot now and then, so a crash loses any suffix of the writes.
+ * A server with Redis's default persistence. It saves a snapshot now and then, so a crash loses any
+ * suffix of the writes.
  *
  * Source: Redis 2025, "Redis persistence".
  */

@@ -1,4 +1,7 @@
-/** The keys that clients watch. A transaction that runs after its connection has closed is still guarded by its `WATCH`. */
+/**
+ * The keys that clients watch. A transaction that runs after its connection has closed is still
+ * guarded by its `WATCH`.
+ */
 import { openConnection } from '#faultline/internal';
 import type { ProcessId } from '#faultline';
 import type { RedisWatches } from './commands.ts';
@@ -26,7 +29,10 @@ export function lateWatchesIn(
   return lateWatches.length > 0 || context.lateWatches ? { lateWatches } : {};
 }
 
-/** The part of a context that changes if a client's connection closes, and late requests follow: see `LateClosing`. */
+/**
+ * The part of a context that changes if a client's connection closes, and late requests follow: see
+ * `LateClosing`.
+ */
 export function afterLateClosing(
   context: RedisContext,
   client: ProcessId,

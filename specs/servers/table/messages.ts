@@ -39,7 +39,10 @@ export type TableResponse<Columns extends object = Fields, Id extends RowId = st
 /** The value of the column `id`. */
 export type RowId = string | number;
 
-/** Tests of one column, all of which must be true. As in SQL, they are false for a column that is null. */
+/**
+ * Tests of one column, all of which must be true. As in SQL, they are false for a column that is
+ * null.
+ */
 export interface ColumnTest<Value = Cell> {
   /** `<>`, or `is not null` for `null`. */
   readonly ne?: Value | null;
@@ -56,8 +59,8 @@ export type RowCondition<Columns extends object = Fields> = string extends keyof
   ? UntypedFields
   : WantedColumns<Columns>;
 
-// In a list that a function returns, TypeScript gives each object the keys of the others, as `undefined`. A check
-// refuses a message that really contains `undefined`.
+// In a list that a function returns, TypeScript gives each object the keys of the others, as
+// `undefined`. A check refuses a message that really contains `undefined`.
 type WantedColumns<Columns> = {
   readonly [Name in (keyof Columns & string) | 'id']?:
     Wanted<Name extends keyof Columns ? Columns[Name] : RowId> | undefined;
@@ -65,7 +68,10 @@ type WantedColumns<Columns> = {
 
 type Wanted<Value> = Value | null | ColumnTest<Value>;
 
-/** A condition in a statement. If the columns have no types, you can read its values without a test for `undefined`. */
+/**
+ * A condition in a statement. If the columns have no types, you can read its values without a test
+ * for `undefined`.
+ */
 type Where<Columns extends object> = string extends keyof Columns
   ? | Readonly<Record<string, Wanted<Columns[keyof Columns]>>>
     | (WantedColumns<Columns> & UntypedFields)
@@ -81,7 +87,10 @@ export interface CallNumber {
 
 /** A statement with a `where` clause. */
 export interface Conditional<Columns extends object = Fields> extends CallNumber {
-  /** What the row has to contain. One of several is enough. Left out: the statement is unconditional. */
+  /**
+   * What the row has to contain. One of several is enough. Left out: the statement is
+   * unconditional.
+   */
   readonly where?: Where<Columns> | readonly Where<Columns>[];
 }
 
@@ -105,8 +114,8 @@ export interface Row<
 export interface SelectRows<Columns extends object = Fields> extends Conditional<Columns> {
   readonly type: 'select';
   /**
-   * A column or `id`, or a list such as `['due', 'id']`. Null is the greatest value, and ties come in any order. Without it,
-   * all rows come in any order, and a `limit` is an error.
+   * A column or `id`, or a list such as `['due', 'id']`. Null is the greatest value, and ties come
+   * in any order. Without it, all rows come in any order, and a `limit` is an error.
    */
   readonly orderBy?: (keyof Columns & string) | 'id' | readonly ((keyof Columns & string) | 'id')[];
   /** Whether every column of `orderBy` is in descending order. */
@@ -164,7 +173,9 @@ export interface DeleteRow<
   readonly row: Id;
 }
 
-/** The answer to {@link Insert}, {@link Update} and {@link DeleteRow}: how many rows have changed. */
+/**
+ * The answer to {@link Insert}, {@link Update} and {@link DeleteRow}: how many rows have changed.
+ */
 export interface Changed<
   Columns extends object = Fields,
   Id extends RowId = string,

@@ -46,22 +46,30 @@ export type {
 
 /** How a table behaves in a model. */
 export interface TableOptions<Name extends string = string> {
-  /** Its columns. With this list, each row has all of them, and naming any other is an error. `id` can always be named. */
+  /**
+   * Its columns. With this list, each row has all of them, and naming any other is an error. `id`
+   * can always be named.
+   */
   readonly columns?: readonly Name[];
   /**
-   * If true, each client has one connection, which keeps its order. If false, messages travel over the protocol's
-   * network. By default, a client has a pool, so its concurrent statements and their replies can overtake each other.
+   * If true, each client has one connection, which keeps its order. If false, messages travel over
+   * the protocol's network. By default, a client has a pool, so its concurrent statements and their
+   * replies can overtake each other.
    */
   readonly ordered?: boolean;
-  /** Whether a client's library sends a request again if a crash has lost its reply; false by default, as in `pg`. */
+  /**
+   * Whether a client's library sends a request again if a crash has lost its reply; false by
+   * default, as in `pg`.
+   */
   readonly resends?: boolean;
 }
 
 /**
- * A table of a database, as a role of your protocol. Each statement is a message and takes effect at once. What is
- * written survives a crash.
+ * A table of a database, as a role of your protocol. Each statement is a message and takes effect
+ * at once. What is written survives a crash.
  *
- * Properties see each column with the type of its initial values. To choose the types, write `table<Job>(…)`.
+ * Properties see each column with the type of its initial values. To choose the types, write
+ * `table<Job>(…)`.
  *
  * @param rows - The rows at the start, by their ids.
  * @throws FaultlineError `FL108` for an invalid row, or an unknown or invalid option.
@@ -131,7 +139,10 @@ type RowOf<Columns, Initial, Name extends string> = [Columns] extends [never]
   ? RowLike<Initial, Name>
   : Columns;
 
-/** The type of a row, from the initial rows and the listed columns. Any string can index it, as in a loop over names. */
+/**
+ * The type of a row, from the initial rows and the listed columns. Any string can index it, as in a
+ * loop over names.
+ */
 type RowLike<Initial, Name extends string> = Fields &
   ColumnsLike<Initial, string extends Name ? KeysOf<Initial> : Name>;
 

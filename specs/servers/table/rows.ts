@@ -24,7 +24,10 @@ export interface Assignments {
 
 type Found = SelectedRows['rows'];
 
-/** The rows of a `select` as its reply has them, and their ties. PostgreSQL returns tied rows in any order. */
+/**
+ * The rows of a `select` as its reply has them, and their ties. PostgreSQL returns tied rows in any
+ * order.
+ */
 export function selectedRows(
   relation: Relation,
   select: SelectRows,
@@ -72,7 +75,8 @@ export function matchingRows(
     const fields = Object.hasOwn(relation.rows, id) ? relation.rows[id] : undefined;
     if (fields === undefined) return requireIdType(relation, id);
     const found = { row: String(id), fields };
-    // Every comparison is made, so that a wrong type is an error whatever the other conditions give.
+    // Every comparison is made, so that a wrong type is an error whatever the other conditions
+    // give.
     const results = [where].flat().map((condition) => resultsOf(relation, found, condition));
     return results.some((passed) => !passed.includes(false)) ? found : [];
   });
@@ -175,7 +179,10 @@ function resultsOf(
   });
 }
 
-/** Negative if the first value is less. Strings are compared by their code points, as with `collate "C"`. */
+/**
+ * Negative if the first value is less. Strings are compared by their code points, as with
+ * `collate "C"`.
+ */
 function orderIn(column: string, one: Cell, other: Cell): number {
   if (one === null || other === null) return Number(one === null) - Number(other === null);
   if (typeof one !== typeof other) throw mixedTypes(column, one, other);

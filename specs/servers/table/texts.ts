@@ -10,7 +10,10 @@ import { testsIn, type Assignments, type RowsById } from './rows.ts';
 
 type Message = TableRequest | TableResponse;
 
-/** A message as a statement, with its result if it is being executed: `update c1 set owner=a: 1 row`. */
+/**
+ * A message as a statement, with its result if it is being executed:
+ * `update c1 set owner=a: 1 row`.
+ */
 export function statementText(message: Message, [answer]: readonly Message[]): string {
   const result = answer === undefined ? '' : `: ${statementText(answer, [])}`;
   const target = 'row' in message ? ` ${message.row}` : '';

@@ -5,13 +5,19 @@ import { extendChart } from '../../helpers/extend-chart.ts';
 import type { Ack, No, Yes } from '../../two-phase-commit/chart.ts';
 import * as core from '../chart.ts';
 
-/** The phase of a process: q, w, p, c and a in the sources. Only the variant with quorums has `preAborted`. */
+/**
+ * The phase of a process: q, w, p, c and a in the sources. Only the variant with quorums has
+ * `preAborted`.
+ */
 export type Phase = core.Phase | 'preAborted';
 
 /** The reply to a stateRequest. */
 export type StateReport = { readonly type: 'stateReport'; readonly phase: Phase };
 
-/** The coordinator of `chart.ts`, with what extensions need: it reads its log after a restart, and has more phases. */
+/**
+ * The coordinator of `chart.ts`, with what extensions need: it reads its log after a restart, and
+ * has more phases.
+ */
 export const coordinator = extendChart(
   core.coordinator,
   {
@@ -27,7 +33,10 @@ export const coordinator = extendChart(
     recovered ? { ...context, phase: phaseAfterCrash(recovered) } : context,
 );
 
-/** The participant of `chart.ts`, with what extensions need: it reads its log after a restart, and has more phases. */
+/**
+ * The participant of `chart.ts`, with what extensions need: it reads its log after a restart, and
+ * has more phases.
+ */
 export const participant = extendChart(
   core.participant,
   {
@@ -56,8 +65,8 @@ export const participant = extendChart(
 );
 
 /**
- * The phase of a restarted process, according to its log. If it had not voted or requested votes yet, no other process
- * can rely on it, so it aborts.
+ * The phase of a restarted process, according to its log. If it had not voted or requested votes
+ * yet, no other process can rely on it, so it aborts.
  */
 function phaseAfterCrash(log: { readonly phase: Phase }): Phase {
   return log.phase === 'initial' ? 'aborted' : log.phase;

@@ -14,14 +14,17 @@ import {
   type StateReport,
 } from './base.ts';
 
-// `--variant quorum`: a decision needs a majority, so wrong timeouts can block the protocol, but not split it.
+// `--variant quorum`: a decision needs a majority, so wrong timeouts can block the protocol, but
+// not split it.
 
 /** A backup coordinator also has the latest known phase of each site that has replied. */
 type Site = ContextFrom<typeof participant> & {
   readonly reports?: Readonly<Record<ProcessId, Phase>>;
 };
 
-/** A preAbort asks a site to join the abort quorum (prepare to abort). The reply is a preAbortAck. */
+/**
+ * A preAbort asks a site to join the abort quorum (prepare to abort). The reply is a preAbortAck.
+ */
 type Signal = 'preAbort' | 'preAbortAck' | 'ack' | 'commit' | 'abort';
 
 const core = rulesOf(participant);
@@ -35,12 +38,14 @@ const { createAction } = setup({
 });
 
 /**
- * A participant of the quorum-based protocol. It prepares either to commit or to abort, and never changes sides. A backup
- * coordinator decides only when a majority of the sites is on one side. Two majorities share a site, so backups can't
- * disagree, however many of them are active.
+ * A participant of the quorum-based protocol. It prepares either to commit or to abort, and never
+ * changes sides. A backup coordinator decides only when a majority of the sites is on one side. Two
+ * majorities share a site, so backups can't disagree, however many of them are active.
  *
- * Source: Skeen 1982, with one vote per site, and a majority as the quorum for both commit and abort.
- * Left out: the merge protocol, which polls again when a partition heals. Only a restarted participant polls again.
+ * Source: Skeen 1982, with one vote per site, and a majority as the quorum for both commit and
+ * abort.
+ * Left out: the merge protocol, which polls again when a partition heals. Only a restarted
+ * participant polls again.
  *
  * @param sites - The number of sites, including the coordinator.
  */
@@ -56,12 +61,16 @@ function quorumParticipant(chart: typeof participant, sites: number): typeof par
   });
 }
 
-/** The coordinator of the quorum-based protocol. It is a site like the others, so a restarted participant polls it, too. */
+/**
+ * The coordinator of the quorum-based protocol. It is a site like the others, so a restarted
+ * participant polls it, too.
+ */
 const quorumCoordinator = (chart: typeof coordinator) =>
   alterChart(coordinatorByQuorum(chart), {
     initial: 'starting',
     states: {
-      // A restarted coordinator repeats its last message. It can abort as long as it hasn't logged its preCommit.
+      // A restarted coordinator repeats its last message. It can abort as long as it hasn't logged
+      // its preCommit.
       starting: {
         always: [
           { guard: isIn('initial'), target: 'initial' },
@@ -87,7 +96,8 @@ const quorumCoordinator = (chart: typeof coordinator) =>
   });
 
 /**
- * A coordinator that commits as soon as a majority of the sites, including itself, knows that all votes are yes.
+ * A coordinator that commits as soon as a majority of the sites, including itself, knows that all
+ * votes are yes.
  *
  * Source: Skeen 1982, with a majority as the quorum for both commit and abort.
  */
@@ -104,9 +114,9 @@ const coordinatorByQuorum = (chart: typeof coordinator) =>
   });
 
 /**
- * A participant that needs the replies of a majority of the sites to end the transaction, but aborts without preparing
- * (`--aborts at-once`). This is unsafe: a site that has reported "waiting" can still acknowledge a preCommit, and then
- * counts for both majorities.
+ * A participant that needs the replies of a majority of the sites to end the transaction, but
+ * aborts without preparing (`--aborts at-once`). This is unsafe: a site that has reported "waiting"
+ * can still acknowledge a preCommit, and then counts for both majorities.
  *
  * @param sites - The number of sites, including the coordinator.
  */
@@ -132,7 +142,10 @@ const report = createAction(reply(({ context: { phase } }) => ({ type: 'stateRep
 
 const sendPreAbort = createAction(broadcast(({ context }) => context.after, { type: 'preAbort' }));
 
-/** The coordinator may only be slow, and would wait forever for the acknowledgments of its preCommit. */
+/**
+ * The coordinator may only be slow, and would wait forever for the acknowledgments of its
+ * preCommit.
+ */
 const informCoordinator = createAction(
   send(({ context }) => context.coordinator, { type: 'abort' }),
 );
@@ -146,7 +159,10 @@ const joinCommitQuorum = [log('preCommitted'), 'acknowledge'];
 
 const joinAbortQuorum = [log('preAborted'), createAction(reply({ type: 'preAbortAck' }))];
 
-/** A backup leaves out the sites that it has given up on. A restarted participant addresses all sites. */
+/**
+ * A backup leaves out the sites that it has given up on. A restarted participant addresses all
+ * sites.
+ */
 const leadAll = createAction(
   assign(({ context: { leaders, after } }) => ({ leaders: [], after: [...leaders, ...after] })),
 );
@@ -166,7 +182,8 @@ const coreFollowing = participant.config.states?.following;
 const following = {
   on: {
     stateRequest: [
-      // Safety doesn't need this wait. Without it, a late preCommit could split the sites so that neither side has a quorum.
+      // Safety doesn't need this wait. Without it, a late preCommit could split the sites so that
+      // neither side has a quorum.
       {
         guard: ({ context, event }: { context: Site; event: { from: ProcessId } }) =>
           context.leaders.includes(event.from),
@@ -192,7 +209,10 @@ const following = {
   },
 };
 
-/** Records the phase in a report, or the one that an acknowledgment stands for. A late "waiting" replaces no other phase. */
+/**
+ * Records the phase in a report, or the one that an acknowledgment stands for. A late "waiting"
+ * replaces no other phase.
+ */
 const recordPhase = (acknowledged?: Phase) =>
   createAction(
     assign(({ context, event }) => {

@@ -64,7 +64,8 @@ const answering = {
 };
 
 /**
- * A coordinator that can restart. It doesn't coordinate again, but asks the participants for the decision.
+ * A coordinator that can restart. It doesn't coordinate again, but asks the participants for the
+ * decision.
  *
  * Source: Bernstein, Hadzilacos & Goodman 1987, §7.5: recovery; Skeen 1981.
  */
@@ -104,7 +105,10 @@ const allOthers = ({ context }: { readonly context: AtParticipant }): readonly P
   ...context.after,
 ];
 
-/** A restarted process follows all those that stayed up. The chart itself gives up on the first coordinator. */
+/**
+ * A restarted process follows all those that stayed up. The chart itself gives up on the first
+ * coordinator.
+ */
 const letFollow = ofParticipant.createAction(
   assign({
     leaders: ({ context, event }) =>
@@ -128,11 +132,11 @@ const informing = {
 };
 
 /**
- * A participant that can restart, and then asks the others for the decision. Its question also tells them that it has
- * crashed, if no timer has told them yet.
+ * A participant that can restart, and then asks the others for the decision. Its question also
+ * tells them that it has crashed, if no timer has told them yet.
  *
- * Left out: finding out which process failed last. If every process has crashed, all of them ask, and none knows the
- * decision.
+ * Left out: finding out which process failed last. If every process has crashed, all of them ask,
+ * and none knows the decision.
  */
 export const recoveringParticipant = (chart: typeof participant) =>
   alterChart(chart, {

@@ -20,7 +20,8 @@ export const looks: LooksOf<typeof roles> = {
   coordinator: (coordinator, _, run) => {
     const { participants, missing, phase } = coordinator.context;
     const isAsking = phase === 'waiting' || phase === 'preCommitted';
-    // After a timeout, the coordinator no longer waits for a reply, but it doesn't have that reply either.
+    // After a timeout, the coordinator no longer waits for a reply, but it doesn't have that reply
+    // either.
     const hasSent = (id: string) =>
       run.steps.some(
         ({ process, event }) =>

@@ -1,6 +1,9 @@
 import type { Survival } from '../../../model-tests/support/survival.ts';
 
-/** What three-phase commit survives, according to Skeen 1981, and Bernstein, Hadzilacos & Goodman 1987, §7.5. */
+/**
+ * What three-phase commit survives, according to Skeen 1981, and Bernstein, Hadzilacos & Goodman
+ * 1987, §7.5.
+ */
 export const survival: Survival = {
   flags: '--size tiny --crashes 0',
   rows: {

@@ -114,7 +114,8 @@ describe('A pause', () => {
       committedBesideWaiting: 'violated',
       neverBlocks: 'holds',
     });
-    // Three steps up to the vote, the pause, the abort, the resume, the vote arrives, the ignored preCommit, and the commit.
+    // Three steps up to the vote, the pause, the abort, the resume, the vote arrives, the ignored
+    // preCommit, and the commit.
     expect(agreementOf({ parameters, faults })).toEqual(['violated', 9]);
   });
 });
@@ -158,9 +159,9 @@ describe('Processes that recover', () => {
 });
 
 describe('A mutation of three-phase commit', () => {
-  // In a model written without charts, they take 12 and 17 steps. There, sending a message is a separate step, a
-  // request and its vote are one step, a crash during a broadcast is an additional step, and a backup starts, asks and
-  // decides in separate steps.
+  // In a model written without charts, they take 12 and 17 steps. There, sending a message is a
+  // separate step, a request and its vote are one step, a crash during a broadcast is an additional
+  // step, and a backup starts, asks and decides in separate steps.
   it.each([
     // Two canCommit and a preCommit are sent, and a crash; two votes.
     { name: 'naive-timeouts', separate: 12, ours: 12 - 3 - 1 + 2 },
@@ -173,8 +174,8 @@ describe('A mutation of three-phase commit', () => {
     },
   );
 
-  // Skeen 1981: the problem is a message that reaches only some of the participants. The naive timeouts are safe as long
-  // as no crash cuts off a broadcast, or with a single participant.
+  // Skeen 1981: the problem is a message that reaches only some of the participants. The naive
+  // timeouts are safe as long as no crash cuts off a broadcast, or with a single participant.
   it.each([
     { participants: 2, cutsBroadcast: false, agreement: ['holds', undefined] },
     { participants: 3, cutsBroadcast: false, agreement: ['holds', undefined] },
@@ -187,8 +188,8 @@ describe('A mutation of three-phase commit', () => {
     expect(agreementOf({ mutation: 'naive-timeouts', parameters, faults })).toEqual(agreement);
   });
 
-  // Messages of a crashed process are still delivered before any process times out. So the last leader has received
-  // the preCommit, although the coordinator has not waited for its ack.
+  // Messages of a crashed process are still delivered before any process times out. So the last
+  // leader has received the preCommit, although the coordinator has not waited for its ack.
   it.each([2, 3])(
     'is not caught if no message is lost: ack-any, %i participants',
     (participants) => {
@@ -211,7 +212,8 @@ describe('Three-phase commit', () => {
     const parameters = { participants: 2, crashes: 2, variant: 'recovering' };
     const result = checkSync(threePhaseCommit, { parameters });
     const others = result.properties.filter(({ verdict }) => verdict !== 'holds');
-    // It has told only one process to abort. The coordinator waits for the answer of that one, which is up.
+    // It has told only one process to abort. The coordinator waits for the answer of that one,
+    // which is up.
     expect(others.map(({ name }) => name)).toEqual(['neverBlocks', 'canFailTotally']);
     const never = result.coverage.items.filter(({ exercised }) => !exercised);
     expect(never.map(({ name }) => name)).toEqual(['canFailTotally']);

@@ -10,8 +10,8 @@ type Roles = { readonly resourceManager: ReturnType<typeof role<typeof resourceM
 const states = ['working', 'prepared', 'committed', 'aborted'] as const;
 
 /**
- * The theorem of TwoPhase.tla, step by step: each step either leaves the resource managers unchanged, or changes them
- * as a step of TCommit.tla does.
+ * The theorem of TwoPhase.tla, step by step: each step either leaves the resource managers
+ * unchanged, or changes them as a step of TCommit.tla does.
  */
 const refined = {
   ...twoPhaseCommitAbstract,
@@ -31,7 +31,10 @@ const refined = {
   },
 };
 
-/** Whether the action `change` of TCommit.tla is enabled when the resource managers are in the states `now`. */
+/**
+ * Whether the action `change` of TCommit.tla is enabled when the resource managers are in the
+ * states `now`.
+ */
 function mayHappen(change: string | undefined, now: readonly (string | undefined)[]): boolean {
   switch (change) {
     case 'working → prepared':
@@ -46,10 +49,11 @@ function mayHappen(change: string | undefined, now: readonly (string | undefined
   }
 }
 describe('Two-phase commit, abstract', () => {
-  // Before the decision, a resource manager has 4 states: working, aborted, prepared, or prepared and known to be so
-  // by the transaction manager. After a commit it has 2 states, after an abort 6. That makes 4ⁿ + 2ⁿ + 6ⁿ states.
-  // There are (n+1)4ⁿ + 1 enabled steps before the decision, n2ⁿ after a commit, 8n6ⁿ⁻¹ after an abort, plus the
-  // initial state. `model-tests/specs/results.*` compare the recorded counts with real checks.
+  // Before the decision, a resource manager has 4 states: working, aborted, prepared, or prepared
+  // and known to be so by the transaction manager. After a commit it has 2 states, after an
+  // abort 6. That makes 4ⁿ + 2ⁿ + 6ⁿ states. There are (n+1)4ⁿ + 1 enabled steps before the
+  // decision, n2ⁿ after a commit, 8n6ⁿ⁻¹ after an abort, plus the initial state.
+  // `model-tests/specs/results.*` compare the recorded counts with real checks.
   it.each(Object.entries(resultsOf('two-phase-commit-abstract')))(
     'has the expected counts in size %s',
     (size, counts) => {

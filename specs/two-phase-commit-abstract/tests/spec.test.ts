@@ -11,7 +11,8 @@ describe('Two-phase commit, abstract', () => {
 
   it('commits and aborts in the expected numbers of steps', () => {
     expectLengths(twoPhaseCommitAbstract, 'tiny', {
-      // Each resource manager prepares, and its message is delivered; the decision; each one commits.
+      // Each resource manager prepares, and its message is delivered; the decision; each one
+      // commits.
       canCommit: 3 * 2 + 1 + 3,
       // Each resource manager aborts on its own.
       canAbort: 3,

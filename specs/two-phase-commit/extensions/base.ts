@@ -4,7 +4,10 @@ import { extendChart } from '../../helpers/extend-chart.ts';
 import type { Decision } from '../chart.ts';
 import * as core from '../chart.ts';
 
-/** The coordinator of `chart.ts`, with the fields and delays that extensions need. It behaves the same. */
+/**
+ * The coordinator of `chart.ts`, with the fields and delays that extensions need. It behaves the
+ * same.
+ */
 export const coordinator = extendChart(
   core.coordinator,
   {
@@ -18,7 +21,8 @@ export const coordinator = extendChart(
   },
   (context) => ({ ...context, ...nothingPresumed }),
 ).provide({
-  // Resending waits for `ackTimeout`. `logging` is for charts in which a write to the log takes time.
+  // Resending waits for `ackTimeout`. `logging` is for charts in which a write to the log takes
+  // time.
   delays: { ackTimeout: 1000, logging: 10 },
 });
 

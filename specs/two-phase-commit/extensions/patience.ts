@@ -51,12 +51,13 @@ export function expectedIfPatient({
     // The coordinator commits if all votes are yes. But it waits forever for a crashed participant.
     canAbortAfterYes: violated,
     ...(crashes > 0 && { decides: violated }),
-    // A restarted coordinator with an empty log doesn't start the transaction again, so participants wait for it
-    // forever. The coordinator also waits forever if no participant is left that asks.
+    // A restarted coordinator with an empty log doesn't start the transaction again, so
+    // participants wait for it forever. The coordinator also waits forever if no participant is
+    // left that asks.
     ...(crashes > 0 &&
       (presumes !== 'nothing' || crashes >= participants) && { termination: violated }),
-    // A participant that is asked for the decision before its vote aborts. Then the coordinator waits forever for its
-    // vote.
+    // A participant that is asked for the decision before its vote aborts. Then the coordinator
+    // waits forever for its vote.
     ...(cooperative &&
       participants > 1 && { termination: violated, decides: violated, neverBlocks: violated }),
   };

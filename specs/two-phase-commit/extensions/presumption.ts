@@ -8,9 +8,9 @@ import type { roles } from '../spec.ts';
 import type { Charts } from './base.ts';
 
 /**
- * Presumed abort and presumed commit. A coordinator without a log entry replies with the presumed decision. So this
- * decision needs no acknowledgment, and the coordinator forgets the transaction as soon as every participant knows the
- * decision or would get the right reply.
+ * Presumed abort and presumed commit. A coordinator without a log entry replies with the presumed
+ * decision. So this decision needs no acknowledgment, and the coordinator forgets the transaction
+ * as soon as every participant knows the decision or would get the right reply.
  *
  * Source: Mohan, Lindsay & Obermarck 1986, §3 and §4.
  */
@@ -110,7 +110,10 @@ export const sizeDescriptions = {
 export const keepsDecision = (given: object) =>
   !('presumes' in given) || given.presumes === 'nothing';
 
-/** The guarantees of the model. If the coordinator can forget its decision, they apply only to the participants. */
+/**
+ * The guarantees of the model. If the coordinator can forget its decision, they apply only to the
+ * participants.
+ */
 export const safety = safetyOf((view) =>
   keepsDecision(view.parameters)
     ? loggedDecisions(view)

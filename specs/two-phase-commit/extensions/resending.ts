@@ -7,8 +7,8 @@ import type { roles } from '../spec.ts';
 import type { Charts } from './base.ts';
 
 /**
- * A coordinator that repeats its decision to the participants that have not acknowledged it. Otherwise, one lost
- * acknowledgment makes it keep the transaction in its log forever.
+ * A coordinator that repeats its decision to the participants that have not acknowledged it.
+ * Otherwise, one lost acknowledgment makes it keep the transaction in its log forever.
  *
  * Source: Mohan, Lindsay & Obermarck 1986, the recovery process.
  */

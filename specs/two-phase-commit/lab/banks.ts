@@ -44,7 +44,10 @@ function wrongTotal([payer, payee]: readonly Decided[]): string | undefined {
   return undefined;
 }
 
-/** The part of a view that tells the decisions. Two-phase commit stores a `decision`, three-phase commit a `phase`. */
+/**
+ * The part of a view that tells the decisions. Two-phase commit stores a `decision`, three-phase
+ * commit a `phase`.
+ */
 interface CommitView {
   readonly processes: readonly {
     readonly id: string;

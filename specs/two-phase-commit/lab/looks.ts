@@ -16,7 +16,10 @@ export function splitDecision(hasAborted: boolean, hasAnyCommitted: boolean): st
   return hasAborted && hasAnyCommitted ? 'the decisions disagree' : undefined;
 }
 
-/** The coordinator collects votes. A participant that has voted yes hangs on the coordinator until it decides. */
+/**
+ * The coordinator collects votes. A participant that has voted yes hangs on the coordinator until
+ * it decides.
+ */
 export const looks: LooksOf<typeof roles> = {
   coordinator: (coordinator) => {
     const { participants, yes, decision } = coordinator.context;
@@ -53,7 +56,10 @@ export const looks: LooksOf<typeof roles> = {
   },
 };
 
-/** Whether all participants are uncertain, and only the crashed coordinator could tell them the decision. */
+/**
+ * Whether all participants are uncertain, and only the crashed coordinator could tell them the
+ * decision.
+ */
 function areBlocked(view: ViewOf<typeof roles>): boolean {
   return (
     !view.process('coordinator').alive &&

@@ -110,7 +110,8 @@ describe('Blocking', () => {
     const steps = 2 * row.participants + 2;
     const { properties } = checkSync(twoPhaseCommit, { parameters: row, depthMax: steps + 1 });
     const witness = properties.find(({ name }) => name === 'canBlock')?.trace;
-    // Begin; each participant receives its prepare and votes; the coordinator crashes at some point.
+    // Begin; each participant receives its prepare and votes; the coordinator crashes at some
+    // point.
     expect(witness?.steps.map(({ action }) => action.kind).sort()).toEqual([
       'crash',
       ...Array.from({ length: row.participants }, () => 'deliver'),
@@ -137,8 +138,8 @@ describe('Blocking', () => {
   });
 });
 
-// AC5 in Bernstein, Hadzilacos & Goodman 1987, §7.4, and Babaoglu & Toueg 1993: every process, or every live process,
-// decides eventually.
+// AC5 in Bernstein, Hadzilacos & Goodman 1987, §7.4, and Babaoglu & Toueg 1993: every process, or
+// every live process, decides eventually.
 describe('Termination', () => {
   const { leadsTo } = propertiesFor<typeof roles>();
 
@@ -250,8 +251,9 @@ describe('If no slow reply is mistaken for a failure', () => {
 });
 
 describe('A mutation of two-phase commit', () => {
-  // Here, a participant receives the prepare in one step and votes in another. The other lengths come from a model
-  // written without charts, where these are one step, and so are a question and its answer between peers.
+  // Here, a participant receives the prepare in one step and votes in another. The other lengths
+  // come from a model written without charts, where these are one step, and so are a question and
+  // its answer between peers.
   it.each([
     { name: 'unilateral-abort-after-yes', participants: 1, steps: 5, coarse: 4 },
     { name: 'unilateral-abort-after-yes', participants: 2, steps: 8, coarse: 6 },
@@ -289,7 +291,8 @@ describe('Two-phase commit', () => {
   it.each([
     { lost: 1, twice: 0, counts: [21_779, 110_987, 21] },
     { lost: 0, twice: 1, counts: [34_975, 178_450, 20] },
-    // For `commits` and `settles`, these states also record whether each of the two faults has occurred.
+    // For `commits` and `settles`, these states also record whether each of the two faults has
+    // occurred.
     { lost: 'unbounded', twice: 'unbounded', counts: [196_395, 2_586_810, 21] },
   ] as const)('satisfies its properties with $lost lost and $twice duplicated messages', (row) => {
     const network = { loss: { max: row.lost }, duplication: { max: row.twice } };
@@ -298,8 +301,8 @@ describe('Two-phase commit', () => {
     expect(countsOf(result)).toEqual(row.counts);
   });
 
-  // Bernstein, Hadzilacos & Goodman 1987, §7.4: the cooperative termination protocol reduces blocking
-  // to the case that all live processes are uncertain.
+  // Bernstein, Hadzilacos & Goodman 1987, §7.4: the cooperative termination protocol reduces
+  // blocking to the case that all live processes are uncertain.
   it('blocks only while all live processes are uncertain, if participants ask each other', () => {
     expect(blockedStates({ cooperative: true })).toEqual({ 'down prepared prepared': 48 });
   });

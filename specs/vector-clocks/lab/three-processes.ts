@@ -1,14 +1,20 @@
 import type { ViewOf } from '#faultline';
 import type { roles } from '../spec.ts';
 
-/** The three processes in lessons. They have no hues, which the past and the future of an event need. */
+/**
+ * The three processes in lessons. They have no hues, which the past and the future of an event
+ * need.
+ */
 export const namesAbc = {
   process1: { name: 'A', color: 0 },
   process2: { name: 'B', color: 0 },
   process3: { name: 'C', color: 0 },
 };
 
-/** The steps of the run that the lessons on vector clocks and Lamport clocks share. The digits count a process's events. */
+/**
+ * The steps of the run that the lessons on vector clocks and Lamport clocks share. The digits count
+ * a process's events.
+ */
 export const events = {
   a1: 'stimulus act at process1',
   b1: 'stimulus act at process2',

@@ -8,7 +8,8 @@ describe('Vector clocks', () => {
     expectLengths(vectorClocks, 'small', {
       // Two processes act.
       canBeConcurrent: 2,
-      // The first process sends to the second, and the second to the third. Both messages are delivered.
+      // The first process sends to the second, and the second to the third. Both messages are
+      // delivered.
       canRelay: 4,
       // A crash and a restart; each of three processes sends, and each receives.
       canGoOn: 2 + 2 * 3,

@@ -17,8 +17,9 @@ describe('A ZooKeeper configuration', () => {
     expectLengths(zookeeperConfiguration, 'parts', {
       // Exists and stat; getData, data; change, delete.
       canBeginAgain: 2 + 2 + 2,
-      // Change, delete; exists; set both nodes and create the third; the answers; change, delete; partition, noPong.
-      // The reader has its answer before the partition: a question that is only held may still be answered.
+      // Change, delete; exists; set both nodes and create the third; the answers; change, delete;
+      // partition, noPong. The reader has its answer before the partition: a question that is only
+      // held may still be answered.
       canMissReady: 2 + 1 + 3 + 4 + 3 + 2,
     });
   });

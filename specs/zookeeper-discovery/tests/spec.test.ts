@@ -11,7 +11,8 @@ describe('ZooKeeper service discovery', () => {
       canKnowDead: 2 + 4 + 1,
       // Register; getChildren, children; a crash, and the session ends; getData.
       canVanish: 2 + 2 + 2 + 1,
-      // Register; partition, the session ends, heal, sessionExpired; open, opened; register again; the instance is found.
+      // Register; partition, the session ends, heal, sessionExpired; open, opened; register again;
+      // the instance is found.
       canComeBack: 2 + 4 + 2 + 2 + 4,
       // Register; the instance is found; crash, partition, noPong.
       canBeOld: 2 + 4 + 3,

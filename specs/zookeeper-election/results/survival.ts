@@ -12,7 +12,10 @@ const silent = {
     'The session of a candidate ends while the candidate still believes that it leads. The new leader has a higher epoch.',
 };
 
-/** What the ZooKeeper election survives, according to Apache ZooKeeper 2022, "Recipes and Solutions". */
+/**
+ * What the ZooKeeper election survives, according to Apache ZooKeeper 2022, "Recipes and
+ * Solutions".
+ */
 export const survival: Survival = {
   flags: '--size tiny --crashes 0',
   rows: {

@@ -1,7 +1,10 @@
 import type { LooksOf, ProcessLook, SentencesOf } from '#faultline';
 import type { roles } from '../spec.ts';
 
-/** Everything has the hue of the last change that it has seen, so a server that lags behind stands out. */
+/**
+ * Everything has the hue of the last change that it has seen, so a server that lags behind stands
+ * out.
+ */
 export const looks: LooksOf<typeof roles> = {
   leader: ({ context }) => ({ shape: 'disc', fill: 'crown', ...changeLook(context) }),
   deposed: ({ context }) => ({ shape: 'disc', fill: 'crown', ...changeLook(context) }),

@@ -21,7 +21,8 @@ describe('The servers of ZooKeeper', () => {
     expect(Object.fromEntries(steps)).toEqual({
       // To read: look, read, data. To write: count, write, propose. The other client: look, read.
       canReadStale: 3 + 3 + 2,
-      // Both clients read and write; one write is committed at each server, the other rejected; badVersion is in flight.
+      // Both clients read and write; one write is committed at each server, the other rejected;
+      // badVersion is in flight.
       canComeTooLate: 14,
       // Read and write; commit, written; move, connect.
       canBeRefused: 3 + 3 + 2 + 2,

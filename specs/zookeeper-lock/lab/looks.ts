@@ -8,7 +8,10 @@ import {
 } from '../../zookeeper/lab/looks.ts';
 import type { roles } from '../spec.ts';
 
-/** The queue of nodes, each with a line to its owner and an arrow to the node that the owner watches. */
+/**
+ * The queue of nodes, each with a line to its owner and an arrow to the node that the owner
+ * watches.
+ */
 export const looks: LooksOf<typeof roles> = {
   service: ({ context }) => zooKeeperLook(context, true),
   client: (client, _, run) => ({

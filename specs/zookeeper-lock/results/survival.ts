@@ -12,7 +12,9 @@ const silent = {
     'The session of a client ends while the client still believes that it holds the lock (Kleppmann 2016). The fencing token protects the resource.',
 };
 
-/** What the ZooKeeper lock survives, according to Apache ZooKeeper 2022, "Recipes and Solutions". */
+/**
+ * What the ZooKeeper lock survives, according to Apache ZooKeeper 2022, "Recipes and Solutions".
+ */
 export const survival: Survival = {
   flags: '--size tiny --crashes 0',
   rows: {

@@ -73,7 +73,8 @@ describe('Mutual exclusion by a ZooKeeper lock', () => {
   });
 
   it('is violated if the session of a holder ends without its knowledge', () => {
-    // One client holds the lock, and is partitioned; its session ends; the other client holds the lock, too.
+    // One client holds the lock, and is partitioned; its session ends; the other client holds the
+    // lock, too.
     expect(exclusionIn({ crashes: 0, partitions: 1 })).toEqual(['violated', 5 + 2 + 5]);
   });
 });

@@ -16,8 +16,8 @@ export const looks: LooksOf<typeof roles> = {
 };
 
 /**
- * ZooKeeper with its sequential nodes as a queue, and its other nodes as lines. An arrow leads from a node to the one
- * that its owner watches.
+ * ZooKeeper with its sequential nodes as a queue, and its other nodes as lines. An arrow leads from
+ * a node to the one that its owner watches.
  *
  * @param isLine - Whether only the first node counts, as for a lock.
  */

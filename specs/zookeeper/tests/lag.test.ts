@@ -28,7 +28,10 @@ interface Progress {
   readonly heard: readonly string[];
 }
 
-/** A client that follows a list. It sends to ZooKeeper in its own session, unless a message names another receiver. */
+/**
+ * A client that follows a list. It sends to ZooKeeper in its own session, unless a message names
+ * another receiver.
+ */
 function scripted(session: number, lines: readonly Line[]) {
   const chart = setup({
     types: { context: {} as Progress, emitted: {} as AnyEventObject },
@@ -221,7 +224,8 @@ describe('A follower that lags', () => {
   it('adds a state for each transaction that a session has not seen', () => {
     const count = (staleReads: boolean) =>
       checkSync(never(/told/, { ann: [write], bob: [], options: { staleReads } })).distinctStates;
-    // The request is in flight, then the reply, then nothing. In the last two states, bob's follower can be behind.
+    // The request is in flight, then the reply, then nothing. In the last two states, bob's
+    // follower can be behind.
     expect([count(false), count(true)]).toEqual([3, 5]);
   });
 

@@ -5,16 +5,16 @@ import type { Arrival } from './obsolete-condition.ts';
 import { partsIn } from '../../engine/audit/found-values.ts';
 
 /**
- * Finds, for each message in flight to a process, the local states of that process in which delivering the message has
- * an effect, either at once or later.
+ * Finds, for each message in flight to a process, the local states of that process in which
+ * delivering the message has an effect, either at once or later.
  *
- * A message that is in flight can stay there, so it is followed through all later states of its receiver that the
- * search has found.
+ * A message that is in flight can stay there, so it is followed through all later states of its
+ * receiver that the search has found.
  *
  * @returns The arrivals by type of message.
  *
- * Cost: one pass over the moves of the process, and one local step for each arrival. The search has computed most of
- * them.
+ * Cost: one pass over the moves of the process, and one local step for each arrival. The search has
+ * computed most of them.
  */
 export function arrivalsAt(system: System, slot: number): ReadonlyMap<string, readonly Arrival[]> {
   const { stateSlots } = system;
@@ -55,8 +55,8 @@ interface OpenArrival extends Arrival {
 }
 
 /**
- * Sets `matters` for a message in each state of its receiver from which the receiver can reach a state in which that
- * message has an effect.
+ * Sets `matters` for a message in each state of its receiver from which the receiver can reach a
+ * state in which that message has an effect.
  */
 function markEarlier(arrivals: readonly OpenArrival[]): void {
   const earlier = new Map<OpenArrival, OpenArrival[]>();
@@ -74,8 +74,9 @@ function markEarlier(arrivals: readonly OpenArrival[]): void {
 }
 
 /**
- * Maps each local state of a process to a representative with the same chart state, preferably one that is neither
- * paused nor partitioned. The caller then needn't follow changes from outside, such as ticks and partitions.
+ * Maps each local state of a process to a representative with the same chart state, preferably one
+ * that is neither paused nor partitioned. The caller then needn't follow changes from outside, such
+ * as ticks and partitions.
  */
 function representatives(stateSlots: StateSlots, slot: number): ReadonlyMap<number, number> {
   const process = stateSlots.processes[slot]!;
@@ -90,7 +91,9 @@ function representatives(stateSlots: StateSlots, slot: number): ReadonlyMap<numb
   return new Map(locals.map((local) => [local, chosen.get(keyOf(local))!]));
 }
 
-/** For each local state of a process, the other local states that the moves computed so far lead to. */
+/**
+ * For each local state of a process, the other local states that the moves computed so far lead to.
+ */
 function changesOf(
   { stateSlots, moves }: System,
   slot: number,
@@ -111,7 +114,8 @@ function changesOf(
 }
 
 /**
- * For each message to a process, the local states that the process had while the search saw that message in its inbox.
+ * For each message to a process, the local states that the process had while the search saw that
+ * message in its inbox.
  */
 function inFlightAt(
   stateSlots: StateSlots,

@@ -11,8 +11,8 @@ import { specCoverage } from '../../searches/exercised-parts.ts';
 import { searchedRun } from '../../traces/simulation/state-graph.ts';
 
 /**
- * A measure of coverage, such as whether a state was visited, once for each source: the check, tests, `faultline run`
- * and production logs.
+ * A measure of coverage, such as whether a state was visited, once for each source: the check,
+ * tests, `faultline run` and production logs.
  */
 interface BySource<Value> extends Readonly<Record<CoverageSource, Value>> {
   /** The coverage by the check of the protocol. */
@@ -25,7 +25,10 @@ interface BySource<Value> extends Readonly<Record<CoverageSource, Value>> {
   readonly production: Value;
 }
 
-/** A state or transition of a protocol, and whether the check, tests, runs and production have visited it. */
+/**
+ * A state or transition of a protocol, and whether the check, tests, runs and production have
+ * visited it.
+ */
 export interface CoverageRow extends BySource<boolean> {
   /** The role whose chart has this state or transition. */
   readonly role: string;
@@ -40,7 +43,8 @@ export interface LocalStateCounts extends BySource<number | null> {
   /** The name of the role. */
   readonly role: string;
   /**
-   * The number of local states that tests, runs or production visited, but the check didn't. Null if this isn't known.
+   * The number of local states that tests, runs or production visited, but the check didn't. Null
+   * if this isn't known.
    */
   readonly unchecked: number | null;
 }
@@ -51,13 +55,16 @@ export interface CoverageOverview {
   /** Whether the check has explored every reachable state that the protocol's constraint allows. */
   readonly complete: boolean;
   /**
-   * One row for each state and transition. The rows that only the check has reached come first, transitions before
-   * states.
+   * One row for each state and transition. The rows that only the check has reached come first,
+   * transitions before states.
    */
   readonly rows: readonly CoverageRow[];
   /** For each role, how many of its local states were visited. */
   readonly localStates: readonly LocalStateCounts[];
-  /** The recorded states and transitions that the charts no longer have, because the charts have changed since. */
+  /**
+   * The recorded states and transitions that the charts no longer have, because the charts have
+   * changed since.
+   */
   readonly unknown: readonly string[];
 }
 
@@ -121,12 +128,13 @@ function visitedBy(
 }
 
 /**
- * The sort key of a row. A state or transition comes earlier the fewer of tests, runs and production have visited it,
- * and transitions precede states.
+ * The sort key of a row. A state or transition comes earlier the fewer of tests, runs and
+ * production have visited it, and transitions precede states.
  */
 function rankOf({ kind, checked, ...visited }: CoverageRow): number {
   const count = coverageSources.filter((source) => visited[source]).length;
-  // A state or transition that not even the check reaches is no gap in the tests, so its row comes last.
+  // A state or transition that not even the check reaches is no gap in the tests, so its row comes
+  // last.
   const place = count === 0 && !checked ? coverageSources.length + 1 : count;
   return 2 * place + (kind === 'transition' ? 0 : 1);
 }

@@ -47,8 +47,8 @@ const pings = defineProtocol({
 
 describe('exploredSteps', () => {
   it('counts the steps through each part, over all states', () => {
-    // Each server: not asked, asked, answered, answer delivered. After the first answer, the client is happy and starts
-    // over. A tired server ignores its next request.
+    // Each server: not asked, asked, answered, answer delivered. After the first answer, the client
+    // is happy and starts over. A tired server ignores its next request.
     const { complete, parts } = exploredSteps(pings, { statesMax: 10_000 });
     expect(complete).toBe(true);
     const counts = Object.fromEntries(

@@ -15,14 +15,17 @@ import { searchedRun } from '../../traces/simulation/state-graph.ts';
 import { retraceActions, type Trace } from '../../engine/verdict/trace.ts';
 import { withProbedHorizon } from '../../engine/system/time/clock-probe.ts';
 
-/** How often each part of the charts was exercised, and which messages were sent between which roles. */
+/**
+ * How often each part of the charts was exercised, and which messages were sent between which
+ * roles.
+ */
 export interface ExploredSteps {
   readonly model: Model;
   /** Whether every reachable state was explored. */
   readonly complete: boolean;
   /**
-   * Whether the search has visited all states that the constraint allows. Unlike `complete`, this can be true if the
-   * constraint has cut off further states.
+   * Whether the search has visited all states that the constraint allows. Unlike `complete`, this
+   * can be true if the constraint has cut off further states.
    */
   readonly isExplored?: boolean;
   readonly distinctStates: number;
@@ -32,37 +35,46 @@ export interface ExploredSteps {
   readonly parts: readonly PartCount[];
   /** The messages sent, by type, sender and receiver, in the order of the search. */
   readonly messages: readonly MessageCount[];
-  /** The distinct contents of the messages that were sent, by message type. See {@link messageFields}. */
+  /**
+   * The distinct contents of the messages that were sent, by message type. See
+   * {@link messageFields}.
+   */
   readonly contents: Readonly<Record<string, readonly MessageContent[]>>;
   /**
-   * The distinct steps of the roles without their data, in the order of the search. Results from an older cache lack
-   * them.
+   * The distinct steps of the roles without their data, in the order of the search. Results from an
+   * older cache lack them.
    */
   readonly roleSteps?: readonly RoleStep[];
 }
 
-/** One complete step of a role's chart, from one stable state to the next, without the data of the process. */
+/**
+ * One complete step of a role's chart, from one stable state to the next, without the data of the
+ * process.
+ */
 export interface RoleStep {
   readonly role: string;
   /**
-   * What causes the step. `receipt` is the delivery of a message, and `local` is a stimulus, a timeout or an actor's
-   * answer.
+   * What causes the step. `receipt` is the delivery of a message, and `local` is a stimulus, a
+   * timeout or an actor's answer.
    */
   readonly cause: 'start' | 'restart' | 'receipt' | 'local';
   /**
-   * The name of the step's cause: the type of the message or stimulus, the answer of an actor, a timer such as
-   * `voteTimeout` or `after ttl`, `start` or `restart`.
+   * The name of the step's cause: the type of the message or stimulus, the answer of an actor, a
+   * timer such as `voteTimeout` or `after ttl`, `start` or `restart`.
    */
   readonly trigger: string;
   /**
-   * `from` and `to` are the paths of the active states before and after the step, separated by commas. For a start,
-   * they are equal.
+   * `from` and `to` are the paths of the active states before and after the step, separated by
+   * commas. For a start, they are equal.
    */
   readonly from: string;
   readonly to: string;
   /** The types of the messages that the step sends. Observations aren't messages. */
   readonly sent: readonly string[];
-  /** The transitions that the step takes, in order, by their positions such as `prepared.on.commit[1]`. */
+  /**
+   * The transitions that the step takes, in order, by their positions such as
+   * `prepared.on.commit[1]`.
+   */
   readonly transitions: readonly string[];
 }
 
@@ -73,7 +85,8 @@ export interface ExploredStepsOptions extends ModelChoices {
 }
 
 /**
- * Counts the effects of the steps between all reachable states. A local step that occurs in two states counts twice.
+ * Counts the effects of the steps between all reachable states. A local step that occurs in two
+ * states counts twice.
  *
  * @throws FaultlineError for an invalid option (`FL1xx`). SpecError for an error in a chart.
  *
@@ -139,8 +152,8 @@ export interface PartCount {
   /** How often the state was entered, or the transition was taken. */
   readonly count: number;
   /**
-   * The name of the protocol size that the count comes from. Only set by `mergedSteps`, if that size isn't the first
-   * one.
+   * The name of the protocol size that the count comes from. Only set by `mergedSteps`, if that
+   * size isn't the first one.
    */
   readonly size?: string | undefined;
 }
@@ -153,11 +166,14 @@ export interface MessageCount {
   readonly to: string;
   /** The states of the sender's chart whose actions send the message, with how often each did. */
   readonly sentIn: readonly StateCount[];
-  /** The states in which the receiver got the message, including those that ignore it, with how often each did. */
+  /**
+   * The states in which the receiver got the message, including those that ignore it, with how
+   * often each did.
+   */
   readonly receivedIn: readonly StateCount[];
   /**
-   * The name of the protocol size that the counts come from. Only set by `mergedSteps`, if that size isn't the first
-   * one.
+   * The name of the protocol size that the counts come from. Only set by `mergedSteps`, if that
+   * size isn't the first one.
    */
   readonly size?: string | undefined;
 }
@@ -175,7 +191,8 @@ export interface StateCount {
 interface StepSummary {
   readonly parts: readonly string[];
   /**
-   * The messages that the step sends, as keys of type, sender and receiver, each with the state whose action sends it.
+   * The messages that the step sends, as keys of type, sender and receiver, each with the state
+   * whose action sends it.
    */
   readonly sent: readonly (readonly [message: string, state: string])[];
   readonly received: readonly string[];
@@ -190,12 +207,16 @@ interface Flow {
 }
 
 /**
- * Counts how often the steps of a search exercise each state and transition, and send or receive each type of message.
+ * Counts how often the steps of a search exercise each state and transition, and send or receive
+ * each type of message.
  */
 class StepCounts {
   readonly #system: System;
   readonly #roles: ReadonlyMap<string, string>;
-  /** The summary of each local step, by the id of its action and then by the local state of the acting process. */
+  /**
+   * The summary of each local step, by the id of its action and then by the local state of the
+   * acting process.
+   */
   readonly #summaries = new Map<number, Map<number, StepSummary>>();
   /** The summaries of all distinct local steps, in the order in which the search met them. */
   readonly #steps: StepSummary[] = [];
@@ -219,7 +240,9 @@ class StepCounts {
     }
   }
 
-  /** Counts one step of the search, given the id of its action and the state before it (`slots`). */
+  /**
+   * Counts one step of the search, given the id of its action and the state before it (`slots`).
+   */
   add(slots: Int32Array, id: number): void {
     const slot = this.#system.processOf(id);
     if (slot === undefined) return;
@@ -247,7 +270,10 @@ class StepCounts {
     });
   }
 
-  /** The messages that the counted steps sent, grouped by type and by the roles of sender and receiver. */
+  /**
+   * The messages that the counted steps sent, grouped by type and by the roles of sender and
+   * receiver.
+   */
   messages(): readonly MessageCount[] {
     const flows = new Map<string, Flow>();
     const flowOf = (key: string) =>
@@ -273,7 +299,10 @@ class StepCounts {
     return [...this.#roleSteps.values()];
   }
 
-  /** Creates and records the summary of a local step that occurs for the first time. Its count starts at 0. */
+  /**
+   * Creates and records the summary of a local step that occurs for the first time. Its count
+   * starts at 0.
+   */
   #summaryOf(
     { declaration }: ProcessTable,
     step: LocalStep,
@@ -298,8 +327,8 @@ class StepCounts {
   }
 
   /**
-   * Lists the messages that a step sends, each with the state whose action sends it. A message that names no such state
-   * is attributed to `before`, the state before the step.
+   * Lists the messages that a step sends, each with the state whose action sends it. A message that
+   * names no such state is attributed to `before`, the state before the step.
    */
   #sentIn(role: string, { emissions }: LocalStep, before: string): StepSummary['sent'] {
     return emissions.flatMap(({ event, state = before }) => {
@@ -324,8 +353,8 @@ class StepCounts {
 }
 
 /**
- * The cause of a role's step, such as a message or a timeout. Undefined for other actions, such as a crash that cuts a
- * step short: the complete step is counted through its own action.
+ * The cause of a role's step, such as a message or a timeout. Undefined for other actions, such as
+ * a crash that cuts a step short: the complete step is counted through its own action.
  */
 function causeOf(action: Action | undefined): Pick<RoleStep, 'cause' | 'trigger'> | undefined {
   if (action === undefined) return { cause: 'start', trigger: 'start' };
@@ -335,7 +364,8 @@ function causeOf(action: Action | undefined): Pick<RoleStep, 'cause' | 'trigger'
   if (action.kind === 'answer')
     return { cause: 'local', trigger: `${action.actor} ${action.outcome}` };
   if (action.kind !== 'timeout') return undefined;
-  // A timer's name starts with its delay, which the name of its state may follow. Keep only the delay.
+  // A timer's name starts with its delay, which the name of its state may follow. Keep only the
+  // delay.
   const name = /^\w[\w.]*/.exec(action.timer)?.[0] ?? 'timeout';
   return { cause: 'local', trigger: /timeout$/i.test(name) ? name : `after ${name}` };
 }
@@ -365,9 +395,9 @@ function counted(counts: ReadonlyMap<string, number>): readonly StateCount[] {
 }
 
 /**
- * Merges the explored steps of several sizes of a protocol. Each part and each message has the counts of the first size
- * in which it occurs. If that isn't the first size in the list, the entry names it. The number of states and `complete`
- * are those of the first size.
+ * Merges the explored steps of several sizes of a protocol. Each part and each message has the
+ * counts of the first size in which it occurs. If that isn't the first size in the list, the entry
+ * names it. The number of states and `complete` are those of the first size.
  *
  * @returns Undefined for an empty list.
  */
@@ -394,7 +424,10 @@ export function mergedSteps(all: readonly ExploredSteps[]): ExploredSteps | unde
 }
 
 interface Choice<Item> {
-  /** A key that is equal for the same part or message in the results of different sizes of a protocol. */
+  /**
+   * A key that is equal for the same part or message in the results of different sizes of a
+   * protocol.
+   */
   readonly keyOf: (item: Item) => readonly string[];
   readonly happens: (item: Item) => boolean;
 }
@@ -425,7 +458,9 @@ function mergedContents(all: readonly ExploredSteps[]): ExploredSteps['contents'
 
 /** A state that a process enters in a trace, or a transition that it takes. */
 export interface PartAlong extends PartTaken {
-  /** The number of the step, from 1. 0 for the first step of each process, before the trace starts. */
+  /**
+   * The number of the step, from 1. 0 for the first step of each process, before the trace starts.
+   */
   readonly step: number;
 }
 

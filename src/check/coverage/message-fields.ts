@@ -7,8 +7,8 @@ export interface MessageField extends SeenField {
 }
 
 /**
- * Describes the values that each field of each type of message had in a search. These may be fewer than the declared
- * types allow.
+ * Describes the values that each field of each type of message had in a search. These may be fewer
+ * than the declared types allow.
  *
  * @returns No entry for a message without fields.
  *
@@ -29,8 +29,8 @@ export function messageFields({
 const namedMax = 4;
 
 /**
- * Describes a set of observed values like a type: `1 | 2 | 3`, `'yes' | 'no'`, `id of participant`, `{ term:
- * 1…9 }[]`.
+ * Describes a set of observed values like a type: `1 | 2 | 3`, `'yes' | 'no'`, `id of participant`,
+ * `{ term: 1…9 }[]`.
  *
  * @param values - At least one.
  * @param roleOf - Returns the role of a process by its name, and undefined for any other text.
@@ -95,7 +95,10 @@ function recordText(
   return texts.length === 0 ? '{}' : `{ ${texts.join('; ')} }`;
 }
 
-/** A field that occurs in a set of objects, with a description of its observed values, such as `1 | 2 | 3`. */
+/**
+ * A field that occurs in a set of objects, with a description of its observed values, such as
+ * `1 | 2 | 3`.
+ */
 export interface SeenField {
   readonly name: string;
   /** Whether some of the observed objects lack the field. */
@@ -103,7 +106,10 @@ export interface SeenField {
   readonly seen: string;
 }
 
-/** Describes each field that occurs in some objects, with its observed values, in the order of first occurrence. */
+/**
+ * Describes each field that occurs in some objects, with its observed values, in the order of first
+ * occurrence.
+ */
 export function seenFields(
   records: readonly Readonly<Record<string, unknown>>[],
   roleOf: (text: string) => string | undefined,

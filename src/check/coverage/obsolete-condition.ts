@@ -6,20 +6,28 @@ import { fieldCode, quotedCode } from '../../engine/audit/found-values.ts';
 /** A pair of a message and a state of its receiver in which that message can be in flight. */
 export interface Arrival {
   readonly event: EventData;
-  /** The state of the receiver's chart when the message arrives. Undefined while the receiver is down. */
+  /**
+   * The state of the receiver's chart when the message arrives. Undefined while the receiver is
+   * down.
+   */
   readonly snapshot: Snapshot | undefined;
-  /** The state of the receiver's chart after the delivery. Undefined if the delivery has no effect. */
+  /**
+   * The state of the receiver's chart after the delivery. Undefined if the delivery has no effect.
+   */
   readonly after: Snapshot | undefined;
   /**
-   * Whether the search has seen this message in flight while the receiver was in this state. If not, the message was
-   * seen in an earlier state of the receiver, or is merely possible.
+   * Whether the search has seen this message in flight while the receiver was in this state. If
+   * not, the message was seen in an earlier state of the receiver, or is merely possible.
    */
   readonly isSeen: boolean;
-  /** Whether the message has an effect in this state of its receiver, or in a later one that the search has found. */
+  /**
+   * Whether the message has an effect in this state of its receiver, or in a later one that the
+   * search has found.
+   */
   readonly matters: boolean;
   /**
-   * The same message, paired with each of the receiver's next states. Only filled if the message has no effect in this
-   * state, and the pair comes from a search.
+   * The same message, paired with each of the receiver's next states. Only filled if the message
+   * has no effect in this state, and the pair comes from a search.
    */
   readonly later: readonly Arrival[];
 }
@@ -31,8 +39,8 @@ type Data = Readonly<Record<string, unknown>>;
 export type ArrivalWhileUp = Arrival & { readonly snapshot: Snapshot };
 
 /**
- * A suggested condition for the role option `obsolete`, under which a message can be dropped because it will never have
- * an effect.
+ * A suggested condition for the role option `obsolete`, under which a message can be dropped
+ * because it will never have an effect.
  */
 export interface ObsoleteCondition {
   /** The condition as source code, in terms of `context`, `message` and `state`. */
@@ -44,27 +52,30 @@ export interface ObsoleteCondition {
 /** At most this many alternative conditions are suggested for one type of message. */
 const conditionsMax = 3;
 /**
- * A condition for `obsolete` is only suggested if it adds more than this fraction of the cases in which a message has
- * no effect to the cases that earlier conditions cover.
+ * A condition for `obsolete` is only suggested if it adds more than this fraction of the cases in
+ * which a message has no effect to the cases that earlier conditions cover.
  */
 const gainMin = 0.03;
 /**
- * To estimate how many cases a condition for `obsolete` covers, it is tested on at most this many pairs of a message
- * and a state of its receiver.
+ * To estimate how many cases a condition for `obsolete` covers, it is tested on at most this many
+ * pairs of a message and a state of its receiver.
  */
 const gainSamples = 1000;
 
 /**
- * Finds conditions under which the messages of one type never have an effect. It tries comparisons of their fields with
- * the context, tests of the context and the state, and pairs of both. Then it chooses the conditions that are true for
- * the most messages without an effect.
+ * Finds conditions under which the messages of one type never have an effect. It tries comparisons
+ * of their fields with the context, tests of the context and the state, and pairs of both. Then it
+ * chooses the conditions that are true for the most messages without an effect.
  *
- * Once a condition is true, it or an earlier condition must stay true in all later states of the receiver.
+ * Once a condition is true, it or an earlier condition must stay true in all later states of the
+ * receiver.
  *
- * @param isRelated - Whether it makes sense to compare a field of a message with a key of the context.
+ * @param isRelated - Whether it makes sense to compare a field of a message with a key of the
+ *   context.
  * @returns Alternatives, the most useful first.
  *
- * Source: Ernst et al., "Dynamically discovering likely program invariants to support program evolution", 2001.
+ * Source: Ernst et al., "Dynamically discovering likely program invariants to support program
+ * evolution", 2001.
  */
 export function obsoleteConditions(
   arrivals: readonly ArrivalWhileUp[],
@@ -101,9 +112,10 @@ export function obsoleteConditions(
 type Relation = (field: string, key: string) => boolean;
 
 /**
- * Decides which fields of messages are worth comparing with which keys of the receiver's context. A pair qualifies if
- * the key's name ends with the field's name, or if some type of message only ever changes the key, or the length of its
- * list, to the field's value. Other small numbers are often ordered by coincidence.
+ * Decides which fields of messages are worth comparing with which keys of the receiver's context. A
+ * pair qualifies if the key's name ends with the field's name, or if some type of message only ever
+ * changes the key, or the length of its list, to the field's value. Other small numbers are often
+ * ordered by coincidence.
  *
  * @param byType - The arrivals of each type of message.
  */
@@ -138,16 +150,16 @@ export function isWhileUp(arrival: Arrival): arrival is ArrivalWhileUp {
 }
 
 /**
- * The same message, paired with each of its receiver's next states. A crashed state is replaced by the states after the
- * restart.
+ * The same message, paired with each of its receiver's next states. A crashed state is replaced by
+ * the states after the restart.
  */
 function nextWhileUp({ later }: Arrival): readonly ArrivalWhileUp[] {
   return later.flatMap((next) => (isWhileUp(next) ? next : next.later.filter(isWhileUp)));
 }
 
 /**
- * The candidate conditions for `obsolete`, the simplest first. Each can be evaluated for all the given messages and
- * states.
+ * The candidate conditions for `obsolete`, the simplest first. Each can be evaluated for all the
+ * given messages and states.
  */
 function candidatesFor(
   arrivals: readonly ArrivalWhileUp[],
@@ -195,8 +207,9 @@ function valueIn({ snapshot }: ArrivalWhileUp, key: string): unknown {
 }
 
 /**
- * The candidate condition that compares a number in the message with a number in the context, or with the length of a
- * list, such as `message.term < context.term`. Empty if the context key is neither.
+ * The candidate condition that compares a number in the message with a number in the context, or
+ * with the length of a list, such as `message.term < context.term`. Empty if the context key is
+ * neither.
  */
 function comparison(
   field: string,
@@ -214,7 +227,10 @@ function comparison(
   return [{ code: `${fieldCode('message', field)} ${isStrict ? '<' : '<='} ${right}`, holds }];
 }
 
-/** Candidate conditions for `obsolete` on one context key, chosen by its type, such as `context.done` for a boolean. */
+/**
+ * Candidate conditions for `obsolete` on one context key, chosen by its type, such as
+ * `context.done` for a boolean.
+ */
 function contextTests({ key, values }: Column): readonly ObsoleteCondition[] {
   const field = fieldCode('context', key);
   const test = (code: string, isTrue: (value: never, from: string) => boolean) => ({
@@ -239,7 +255,8 @@ function contextTests({ key, values }: Column): readonly ObsoleteCondition[] {
 }
 
 /**
- * The candidate conditions `state.matches(…)` and `!state.matches(…)`, for each state that is active in some snapshot.
+ * The candidate conditions `state.matches(…)` and `!state.matches(…)`, for each state that is
+ * active in some snapshot.
  */
 function stateTests(snapshots: readonly Snapshot[]): readonly ObsoleteCondition[] {
   const pathsOf = new Map(snapshots.map((one) => [one, statePaths(one.value)]));

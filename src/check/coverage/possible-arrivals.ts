@@ -9,33 +9,35 @@ import { FaultlineError } from '../../base/errors.ts';
 import type { ArrivalWhileUp } from './obsolete-condition.ts';
 
 /**
- * `possibleArrivals` gives up on a process with more local states than `localsMax`, or more pairs of a state and a
- * message than `pairsMax`, or if the whole system exceeds `bytesMax`. Reaching these limits takes a few seconds.
+ * `possibleArrivals` gives up on a process with more local states than `localsMax`, or more pairs
+ * of a state and a message than `pairsMax`, or if the whole system exceeds `bytesMax`. Reaching
+ * these limits takes a few seconds.
  */
 const localsMax = 10_000;
 const pairsMax = 200_000;
 const bytesMax = 2 ** 25;
 
 /**
- * The local states of one process that `possibleArrivals` has found so far, and the messages that have an effect in
- * them.
+ * The local states of one process that `possibleArrivals` has found so far, and the messages that
+ * have an effect in them.
  */
 interface Receiver {
   readonly index: number;
   readonly live: LiveMessages;
   /**
-   * For each local state of the process, how many of the known messages have been tried on it so far. -1 until the
-   * steps that need no message, such as timeouts, have been tried there.
+   * For each local state of the process, how many of the known messages have been tried on it so
+   * far. -1 until the steps that need no message, such as timeouts, have been tried there.
    */
   readonly tried: Map<number, number>;
 }
 
 /**
- * Pairs each local state that a process may reach with each message that it may be sent. Every message that is ever
- * sent may arrive at any time and any number of times, so a longer search finds no other pairs.
+ * Pairs each local state that a process may reach with each message that it may be sent. Every
+ * message that is ever sent may arrive at any time and any number of times, so a longer search
+ * finds no other pairs.
  *
- * @returns The arrivals of each process, without `after` and `later`. A process with too many has no entry. The list is
- * empty if such a process sends messages, or if time passes in ticks.
+ * @returns The arrivals of each process, without `after` and `later`. A process with too many has
+ *   no entry. The list is empty if such a process sends messages, or if time passes in ticks.
  *
  * Cost: one local step for each pair.
  * Source: Flanagan & Qadeer, "Thread-Modular Model Checking", 2003.
@@ -60,8 +62,9 @@ export function possibleArrivals({
     count = messages.length;
     for (const receiver of receivers) {
       addLocals(system, receiver, isTooLarge);
-      // If a process with too many states sends messages, give up on all processes, since the others may get further
-      // messages from it. A process that only listens, such as a learner, doesn't affect them.
+      // If a process with too many states sends messages, give up on all processes, since the
+      // others may get further messages from it. A process that only listens, such as a learner,
+      // doesn't affect them.
       if (isTooLarge(receiver) && messages.some(({ from }) => from === receiver.index)) return [];
     }
   }
@@ -69,7 +72,8 @@ export function possibleArrivals({
 }
 
 /**
- * Adds the local states that a process can reach by its own steps, and by receiving any message that is known so far.
+ * Adds the local states that a process can reach by its own steps, and by receiving any message
+ * that is known so far.
  */
 function addLocals(
   { stateSlots, moves: { steps } }: System,
@@ -121,8 +125,8 @@ function arrivalsOf(
 }
 
 /**
- * Calls `find`, and returns no moves if the chart throws. A chart may fail on a message that can't really arrive in
- * this state. If the message can arrive, the check reports that error anyway.
+ * Calls `find`, and returns no moves if the chart throws. A chart may fail on a message that can't
+ * really arrive in this state. If the message can arrive, the check reports that error anyway.
  */
 function movesOrNone(find: () => readonly Move[]): readonly Move[] {
   try {

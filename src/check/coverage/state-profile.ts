@@ -14,17 +14,19 @@ import { possibleArrivals } from './possible-arrivals.ts';
 import { valueCounts, type ValueCount } from '../../searches/value-counts.ts';
 
 /**
- * Explains why a model has so many states: which parts have many values, and which messages stay in flight without
- * effect.
+ * Explains why a model has so many states: which parts have many values, and which messages stay in
+ * flight without effect.
  */
 export interface StateProfile {
   /** The number of values of each part of the state, the largest first. */
   readonly parts: readonly ValueCount[];
-  /** The messages that stay in flight without any effect, grouped by the role that receives them. */
+  /**
+   * The messages that stay in flight without any effect, grouped by the role that receives them.
+   */
   readonly idle: readonly IdleMessages[];
   /**
-   * Why messages without an effect can't be dropped in this model, such as a `fifo` network. `idle` is then empty. Null
-   * if they can be dropped.
+   * Why messages without an effect can't be dropped in this model, such as a `fifo` network. `idle`
+   * is then empty. Null if they can be dropped.
    */
   readonly keptBecause: string | null;
 }
@@ -34,34 +36,41 @@ export interface IdleMessages {
   /** The role that receives the messages. */
   readonly role: string;
   /**
-   * The types of the messages that stay in flight to the role without effect, the type with the most such cases first.
+   * The types of the messages that stay in flight to the role without effect, the type with the
+   * most such cases first.
    */
   readonly types: readonly IdleType[];
   /**
-   * Code for the role option `obsolete` that drops the messages without effect. Null if no simple condition is certain
-   * to describe them.
+   * Code for the role option `obsolete` that drops the messages without effect. Null if no simple
+   * condition is certain to describe them.
    */
   readonly obsolete: string | null;
 }
 
-/** How often the messages of one type have no effect. A case is a message in flight, with a state of its receiver. */
+/**
+ * How often the messages of one type have no effect. A case is a message in flight, with a state of
+ * its receiver.
+ */
 export interface IdleType {
   /** The type of the messages. */
   readonly type: string;
   /** The number of pairs of a message of this type in flight and a state of its receiver. */
   readonly cases: number;
   /**
-   * The number of pairs of a message and a state of its receiver in which the message has no effect, then or in any
-   * later state that the search has found.
+   * The number of pairs of a message and a state of its receiver in which the message has no
+   * effect, then or in any later state that the search has found.
    */
   readonly idleCases: number;
-  /** The property or constraint that reads the messages of this type, so that they can't be dropped. Otherwise null. */
+  /**
+   * The property or constraint that reads the messages of this type, so that they can't be dropped.
+   * Otherwise null.
+   */
   readonly readBy: string | null;
 }
 
 /**
- * Explains why a search has so many states: which parts have many values, and which messages stay in flight without
- * effect.
+ * Explains why a search has so many states: which parts have many values, and which messages stay
+ * in flight without effect.
  *
  * @param isComplete - Whether the search has visited every state within its constraint.
  *
@@ -80,10 +89,12 @@ export function stateProfile(system: System, isComplete: boolean): StateProfile 
 }
 
 /**
- * Finds the messages to a role that have no effect when they arrive, and suggests an `obsolete` option that drops them.
+ * Finds the messages to a role that have no effect when they arrive, and suggests an `obsolete`
+ * option that drops them.
  *
- * @param unseen - For each process, the pairs of a message and a local state that an incomplete search may have missed.
- * The suggestion must be safe for these pairs, too. If they are unknown, it drops only types that the chart never handles.
+ * @param unseen - For each process, the pairs of a message and a local state that an incomplete
+ *   search may have missed. The suggestion must be safe for these pairs, too. If they are unknown,
+ *   it drops only types that the chart never handles.
  */
 function idleMessages(
   system: System,
@@ -133,8 +144,8 @@ function idleMessages(
 }
 
 /**
- * Writes the role option `obsolete` as code. Message types with the same condition share a clause. An empty condition
- * is always true.
+ * Writes the role option `obsolete` as code. Message types with the same condition share a clause.
+ * An empty condition is always true.
  */
 function optionCode(
   conditions: readonly (readonly [type: string, readonly Omit<ObsoleteCondition, 'holds'>[]])[],

@@ -12,7 +12,10 @@ import { machineFromJson } from './machine-from-json.ts';
 import { protocolOfMachine } from './protocol-of-machine.ts';
 import { checkSync } from '../check.ts';
 
-/** The findings about a machine, without ignored events, as short texts; and the number of its states. */
+/**
+ * The findings about a machine, without ignored events, as short texts; and the number of its
+ * states.
+ */
 function check(machine: AnyStateMachine, notes?: MachineNotes) {
   const { distinctStates, machine: found } = checkSync(protocolOfMachine(machine, notes));
   const findings = found!.findings

@@ -22,7 +22,10 @@ const rates: any = { card: 1, invoice: 2 };
 const parsers: any = { card: String, invoice: JSON.parse };
 const products = new Map([['p1', { fee: 1 }]]);
 
-/** The verdict on a machine that computes a fee from a payment, after an event with a generated text if `isSecond`. */
+/**
+ * The verdict on a machine that computes a fee from a payment, after an event with a generated text
+ * if `isSecond`.
+ */
 function verdictOf(fields: Fields, feeOf: Case[2], isSecond = false): string {
   const machine = createMachine({
     context: (): { fee: unknown; name: string } => ({ fee: 0, name: '' }),

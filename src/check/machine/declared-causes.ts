@@ -1,6 +1,7 @@
 /**
- * Finds out whether an exception is due to a value that the event's type lists, such as `'invoice'`, `null` or a missing
- * optional field, or to a value that the check has made up, such as a text. It takes the step again with other events.
+ * Finds out whether an exception is due to a value that the event's type lists, such as
+ * `'invoice'`, `null` or a missing optional field, or to a value that the check has made up, such
+ * as a text. It takes the step again with other events.
  */
 import { FaultlineError } from '../../base/errors.ts';
 import type { StepError } from '../../engine/system/chart-steps.ts';
@@ -11,19 +12,25 @@ import { searchedBy } from './searched-values.ts';
 import { isListed, unionMembersOf } from './typed-examples.ts';
 
 /**
- * - `listed value`: a listed value causes the exception, whatever else was made up in the event or before it.
- * - `nothing made up`: the step has read only listed values of its event. Earlier events may still be the cause.
+ * - `listed value`: a listed value causes the exception, whatever else was made up in the event or
+ *   before it.
+ * - `nothing made up`: the step has read only listed values of its event. Earlier events may still
+ *   be the cause.
  */
 export type DeclaredCause = 'listed value' | 'nothing made up';
 
 /** The keys that lead to a part of an event. */
 type Path = readonly string[];
 
-/** Takes the failed step with another event. Returns the message of its error, or else whether a transition is taken. */
+/**
+ * Takes the failed step with another event. Returns the message of its error, or else whether a
+ * transition is taken.
+ */
 type Retake = (event: unknown) => string | boolean;
 
 /**
- * How the values that an event's type lists explain an exception. Undefined if made-up values may be the cause.
+ * How the values that an event's type lists explain an exception. Undefined if made-up values may
+ * be the cause.
  *
  * Cost: a few steps for each listed value that the step reads.
  */
@@ -63,8 +70,8 @@ export function declaredCauseOf(
 }
 
 /**
- * A copy of a value that reports each read of a part, also of an optional field that it lacks. A list counts as made up,
- * because of its length.
+ * A copy of a value that reports each read of a part, also of an optional field that it lacks. A
+ * list counts as made up, because of its length.
  *
  * @param types - The types that the value may have.
  */
@@ -97,8 +104,9 @@ function watched(
 }
 
 /**
- * Whether the code uses a listed value and has no case for it: an undeclared value in its place is used, too, and
- * causes the same error. A value that only selects a branch, as in `format === 'json'`, is compared and not used.
+ * Whether the code uses a listed value and has no case for it: an undeclared value in its place is
+ * used, too, and causes the same error. A value that only selects a branch, as in
+ * `format === 'json'`, is compared and not used.
  */
 function isUnhandled(event: object, path: Path, message: string, retake: Retake): boolean {
   const value = partAt(event, path) as string | number | boolean | null | undefined;

@@ -3,8 +3,9 @@ import { isMachine } from '../../engine/xstate.ts';
 import type { MachineTypes } from '../../protocol/machine.ts';
 
 /**
- * Whether a machine in a user's file, or a machine among its `actors`, was given `types`. Only then is the TypeScript
- * compiler worth its seconds. `watched-xstate.ts` marks the machines of a `setup` with `types` by `schemas`.
+ * Whether a machine in a user's file, or a machine among its `actors`, was given `types`. Only then
+ * is the TypeScript compiler worth its seconds. `watched-xstate.ts` marks the machines of a `setup`
+ * with `types` by `schemas`.
  */
 export function declaresTypes(chart: AnyStateMachine): boolean {
   const children = Object.values<unknown>(chart.implementations.actors).filter(isMachine);
@@ -13,7 +14,10 @@ export function declaresTypes(chart: AnyStateMachine): boolean {
   );
 }
 
-/** The types of a machine, as the TypeScript compiler reports them. A missing field means that the type isn't known. */
+/**
+ * The types of a machine, as the TypeScript compiler reports them. A missing field means that the
+ * type isn't known.
+ */
 export interface DeclaredTypes {
   readonly events?: readonly DeclaredEvent[] | undefined;
   readonly context?: DeclaredData | undefined;
@@ -30,7 +34,10 @@ export interface DeclaredTypes {
 /** An event type in `types.events`. */
 export interface DeclaredEvent {
   readonly type: string;
-  /** The fields besides `type`, for each member of the union that has this type. Undefined if they are not known. */
+  /**
+   * The fields besides `type`, for each member of the union that has this type. Undefined if they
+   * are not known.
+   */
   readonly payloads: readonly (readonly DeclaredField[])[] | undefined;
   /** The doc comment on the event's type in the user's source. */
   readonly about?: string | undefined;

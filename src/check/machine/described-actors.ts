@@ -18,15 +18,15 @@ import { listInlineFunctions } from './inline-code.ts';
 export interface DescribedActor {
   readonly name: string;
   /**
-   * The kind of the actor's logic, such as a promise. Undefined if the application provides the logic, or if it is
-   * custom logic.
+   * The kind of the actor's logic, such as a promise. Undefined if the application provides the
+   * logic, or if it is custom logic.
    */
   readonly kind?: ActorKind | undefined;
   /** The paths of the states that invoke it. */
   readonly states: readonly string[];
   /**
-   * Whether an action or the initial context is known to spawn the actor. Code that computes the actor's name may do so
-   * unnoticed.
+   * Whether an action or the initial context is known to spawn the actor. Code that computes the
+   * actor's name may do so unnoticed.
    */
   readonly isSpawned: boolean;
   /** If the actor is a machine, the `key` of that machine's description. */
@@ -36,13 +36,17 @@ export interface DescribedActor {
 /**
  * Looks up the value of a variable that a function uses, such as `child` or `machines.child`.
  *
- * @param isCalled - Whether the variable is a factory, so that the machine which it makes is wanted instead.
+ * @param isCalled - Whether the variable is a factory, so that the machine which it makes is wanted
+ *   instead.
  */
 export type FindLogic = (code: object, variable: string, isCalled: boolean) => unknown;
 
 /** What the user's source files reveal about the actors of a machine, beyond its configuration. */
 interface ActorSources {
-  /** For each state, by its path: the name of the variable that each of its `invoke`s has as `src`, if any. */
+  /**
+   * For each state, by its path: the name of the variable that each of its `invoke`s has as `src`,
+   * if any.
+   */
   readonly invoked: ReadonlyMap<string, readonly (string | undefined)[]>;
   readonly identifyChild: (
     machine: AnyStateMachine,
@@ -61,8 +65,8 @@ interface Use {
 /**
  * Finds the actors of a machine. One without an id is named after its variable or its state.
  *
- * @returns The actors; the data for drawing the chart, with the actors' names; and for each action `spawnChild`, the
- *   name of its actor.
+ * @returns The actors; the data for drawing the chart, with the actors' names; and for each action
+ *   `spawnChild`, the name of its actor.
  */
 export function describeActors(
   machine: AnyStateMachine,
@@ -128,8 +132,8 @@ export function describeActors(
 type Declared = Partial<Record<'type' | 'src' | 'id' | 'systemId', unknown>>;
 
 /**
- * All actions of a machine and its `context` function. Each comes with its own name or that of its state, which serves
- * to name an anonymous actor.
+ * All actions of a machine and its `context` function. Each comes with its own name or that of its
+ * state, which serves to name an anonymous actor.
  */
 function actionsIn(
   machine: AnyStateMachine,
@@ -149,8 +153,8 @@ function actionsIn(
 }
 
 /**
- * The actors that a function passes to `spawn` or `enqueue.spawnChild`, each with the name of the variable that holds
- * it.
+ * The actors that a function passes to `spawn` or `enqueue.spawnChild`, each with the name of the
+ * variable that holds it.
  */
 function spawnedIn(code: object, findLogic: FindLogic) {
   const parsed = parseFunction(code);
@@ -180,7 +184,10 @@ function withoutProvide(expression: SyntaxNode): SyntaxNode {
   return callee?.type === 'MemberExpression' ? withoutProvide(callee.object) : node;
 }
 
-/** Puts the names of the invoked actors into the data for drawing a chart, also in the events of their transitions. */
+/**
+ * Puts the names of the invoked actors into the data for drawing a chart, also in the events of
+ * their transitions.
+ */
 function withActorNames(
   outline: ChartOutline,
   invocations: ReadonlyMap<string, readonly { readonly name: string; readonly before: string }[]>,

@@ -27,15 +27,23 @@ export interface MachineDescription {
   readonly events: readonly string[];
   readonly actors: readonly DescribedActor[];
   /**
-   * The machine's guards and actions, under keys such as `guard form.on.send`, `actions form.on.send`, `entry form` and
-   * `exit form`.
+   * The machine's guards and actions, under keys such as `guard form.on.send`,
+   * `actions form.on.send`, `entry form` and `exit form`.
    */
   readonly code: Readonly<Record<string, readonly CodePart[]>>;
-  /** Whether the machine has a context, an input and an output, each with the fields that its configuration shows. */
+  /**
+   * Whether the machine has a context, an input and an output, each with the fields that its
+   * configuration shows.
+   */
   readonly data: Partial<Record<'context' | 'input' | 'output', readonly string[]>>;
-  /** The machine's types according to the TypeScript compiler. Undefined if the compiler wasn't run. */
+  /**
+   * The machine's types according to the TypeScript compiler. Undefined if the compiler wasn't run.
+   */
   readonly types?: DeclaredTypes | undefined;
-  /** A sentence, without a period, for each key of XState 4 that the machine still has and XState 5 ignores. */
+  /**
+   * A sentence, without a period, for each key of XState 4 that the machine still has and XState 5
+   * ignores.
+   */
   readonly leftovers: readonly string[];
   readonly notes: Pick<AuthorNotes, 'about' | 'comments'>;
 }
@@ -45,16 +53,19 @@ export interface AuthorNotes {
   /** The doc comment of the machine. */
   readonly about?: string | undefined;
   /**
-   * The doc comments on the machine's parts, by kind and name: `state form.editing`, `transition form.on.send`,
-   * `guard isPaid`.
+   * The doc comments on the machine's parts, by kind and name: `state form.editing`,
+   * `transition form.on.send`, `guard isPaid`.
    */
   readonly comments: Readonly<Record<string, string>>;
   /**
-   * The keys of each `after`, by the path of its state. A computed one has its brackets, as in `[timeoutMs]`, and a
-   * spread is `...`.
+   * The keys of each `after`, by the path of its state. A computed one has its brackets, as in
+   * `[timeoutMs]`, and a spread is `...`.
    */
   readonly delays: ReadonlyMap<string, readonly string[]>;
-  /** For each state, by its path: the name of the variable that each of its `invoke`s has as `src`, if any. */
+  /**
+   * For each state, by its path: the name of the variable that each of its `invoke`s has as `src`,
+   * if any.
+   */
   readonly invoked: ReadonlyMap<string, readonly (string | undefined)[]>;
 }
 
@@ -62,8 +73,8 @@ export interface AuthorNotes {
 export interface MachineIdentity extends Pick<MachineDescription, 'key' | 'title'> {
   readonly notes?: AuthorNotes | undefined;
   /**
-   * Whether the machine was created with generated arguments or environment variables, so that its delays may not be
-   * real.
+   * Whether the machine was created with generated arguments or environment variables, so that its
+   * delays may not be real.
    */
   readonly isMadeUp?: boolean;
 }
@@ -176,8 +187,8 @@ function dataIn({ config }: AnyStateMachine): MachineDescription['data'] {
 export const unknownDelay = '(not known)';
 
 /**
- * For a machine that was created with generated arguments: replaces each computed delay by its expression in the
- * source, such as `timeoutMs`.
+ * For a machine that was created with generated arguments: replaces each computed delay by its
+ * expression in the source, such as `timeoutMs`.
  */
 function withoutMadeUpDelays(
   outline: ChartOutline,

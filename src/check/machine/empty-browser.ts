@@ -21,7 +21,10 @@ Object.assign(
   Object.fromEntries(methods.map((one) => [one, nothing])),
 );
 
-/** Makes the globals of a browser with an empty page and an empty storage. A machine may write to them. */
+/**
+ * Makes the globals of a browser with an empty page and an empty storage. A machine may write to
+ * them.
+ */
 export function emptyBrowser(): Readonly<Record<string, unknown>> {
   const storage = {
     length: 0,
@@ -78,8 +81,8 @@ function emptyPage(): object {
 }
 
 /**
- * Whether the name of an undefined global, such as `indexedDB`, is probably one that a browser, another runtime or a
- * build tool would define.
+ * Whether the name of an undefined global, such as `indexedDB`, is probably one that a browser,
+ * another runtime or a build tool would define.
  */
 export function isOfPlatform(name: string): boolean {
   return platformNames.test(name);

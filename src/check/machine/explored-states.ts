@@ -13,7 +13,10 @@ import { memoize } from '../../base/maps.ts';
 import { RestoredStates } from './restored-states.ts';
 import { activeLeaves, hasTransitions, stateName } from './structure.ts';
 
-/** What a search has found about one configuration, which is a set of a machine's states that are active together. */
+/**
+ * What a search has found about one configuration, which is a set of a machine's states that are
+ * active together.
+ */
 export interface Configuration {
   readonly text: string;
   readonly leaves: readonly string[];
@@ -25,8 +28,8 @@ export interface Configuration {
   /** The event types that the machine has handled while this set of its states was active. */
   readonly handled: Set<string>;
   /**
-   * The number of the first stored state in which this set of the machine's states is active and nothing can change any
-   * more, or -1.
+   * The number of the first stored state in which this set of the machine's states is active and
+   * nothing can change any more, or -1.
    */
   dead: number;
 }
@@ -46,13 +49,16 @@ export interface ExploredStates {
   /** Whether all visited states pass a test. */
   readonly inAllStates: (test: (state: LocalState) => boolean) => boolean;
   readonly question: MachineQuestion | undefined;
-  /** What the visited states lose when they are persisted and restored. Undefined if the check doesn't test that. */
+  /**
+   * What the visited states lose when they are persisted and restored. Undefined if the check
+   * doesn't test that.
+   */
   readonly restored: RestoredStates | undefined;
 }
 
 /**
- * A step in which an event has changed the active leaf states: `before` lists those that were left, and `after` all
- * that are then active.
+ * A step in which an event has changed the active leaf states: `before` lists those that were left,
+ * and `after` all that are then active.
  */
 export interface Moved {
   readonly event: string;
@@ -61,7 +67,8 @@ export interface Moved {
 }
 
 /**
- * Goes through the states of a finished search again, and collects the facts that the findings need.
+ * Goes through the states of a finished search again, and collects the facts that the findings
+ * need.
  *
  * @param restore - Whether to find out what each state loses when it is restored.
  *

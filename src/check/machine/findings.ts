@@ -44,13 +44,16 @@ import {
 import { fixedSourcesOf, writersOf } from './machine-policy.ts';
 import type { FindingOptions } from '../../searches/options.ts';
 
-/** How many states of a machine can be checked in a few seconds. Actors and child machines make each state costlier. */
+/**
+ * How many states of a machine can be checked in a few seconds. Actors and child machines make each
+ * state costlier.
+ */
 const usualStatesMax = { alone: 2000, withActors: 500, withChildMachines: 200 };
 
 /**
- * The default limit on the states of a machine, chosen so that a check takes a few seconds. A step takes ten times as
- * long if the machine invokes actors, and child machines multiply the steps of a state. The limit is at least twice
- * the number of the chart's states.
+ * The default limit on the states of a machine, chosen so that a check takes a few seconds. A step
+ * takes ten times as long if the machine invokes actors, and child machines multiply the steps of a
+ * state. The limit is at least twice the number of the chart's states.
  */
 export function machineStatesMax({ chart }: SingleMachine): number {
   const usual = runsReceivers(chart)
@@ -166,8 +169,8 @@ export function machineFindings(
 }
 
 /**
- * Whether a machine never changes its state or its context. The search may still have several states, because a timer
- * fires or a promise settles even if a guard rejects its event.
+ * Whether a machine never changes its state or its context. The search may still have several
+ * states, because a timer fires or a promise settles even if a guard rejects its event.
  */
 function staysAtStart({ start, firstOf, runsMachines, inAllStates }: ExploredStates): boolean {
   if (runsMachines) return firstOf.size === 1;
@@ -188,8 +191,8 @@ export function withAssumptions(machine: SingleMachine, system: System): Stepped
 }
 
 /**
- * Describes the assumptions that may have hidden some behavior of the machine, such as "with generated payloads".
- * Undefined if there are none.
+ * Describes the assumptions that may have hidden some behavior of the machine, such as "with
+ * generated payloads". Undefined if there are none.
  */
 function assumptionsText(machine: SingleMachine, system: System): string | undefined {
   const { chart, assumed, guessedTypes, lacks } = machine;
@@ -215,8 +218,8 @@ function assumptionsText(machine: SingleMachine, system: System): string | undef
 }
 
 /**
- * Whether the results may depend on results of actors or events for child machines that the check has made up. Events
- * without a payload don't count if the child can't tell them apart.
+ * Whether the results may depend on results of actors or events for child machines that the check
+ * has made up. Events without a payload don't count if the child can't tell them apart.
  */
 function dependsOnAssumedActors({ chart, assumed }: SingleMachine): boolean {
   return Object.entries(assumed.actors ?? {}).some(([name, { receives = [] }]) => {
@@ -226,12 +229,18 @@ function dependsOnAssumedActors({ chart, assumed }: SingleMachine): boolean {
   });
 }
 
-/** Whether a machine's code reads `event.type`. Then it matters which type the check has invented for a wildcard. */
+/**
+ * Whether a machine's code reads `event.type`. Then it matters which type the check has invented
+ * for a wildcard.
+ */
 function readsEventType(chart: SingleMachine['chart']): boolean {
   return [...namesInCode(chart, (node) => (isEventType(node) ? 'type' : undefined))].length > 0;
 }
 
-/** How many errors from loading the machine's file are shown. The later ones often follow from the first. */
+/**
+ * How many errors from loading the machine's file are shown. The later ones often follow from the
+ * first.
+ */
 const reasonsMax = 3;
 
 function unloadedParts({ unloaded }: SingleMachine): readonly MachineFinding[] {
@@ -260,7 +269,8 @@ function stuckStates(findingContext: FindingContext): readonly MachineFinding[] 
   const { explored, machine, assumptionsText: detail } = findingContext;
   // A machine with a single state has nowhere to go, so it doesn't count as stuck.
   if (!hasSeveralStates(machine)) return [];
-  // A machine that only hosts other machines isn't stuck either: the application sends events to its children.
+  // A machine that only hosts other machines isn't stuck either: the application sends events to
+  // its children.
   if (explored.runsMachines && lacksTransitions(machine.chart)) return [];
   return explored.configurations
     .filter(({ dead, isDone }) => dead >= 0 && !isDone)
@@ -275,8 +285,8 @@ function stuckStates(findingContext: FindingContext): readonly MachineFinding[] 
 }
 
 /**
- * The findings about persisting and restoring the machine: each loss, with a shortest path to it, and each actor that
- * starts again.
+ * The findings about persisting and restoring the machine: each loss, with a shortest path to it,
+ * and each actor that starts again.
  */
 function restoreFindings(findingContext: FindingContext): readonly MachineFinding[] {
   const { restored } = findingContext.explored;
@@ -301,7 +311,10 @@ function hasSeveralStates({ chart }: SingleMachine): boolean {
   );
 }
 
-/** The findings about transitions into one region of a parallel state that have also reset another region. */
+/**
+ * The findings about transitions into one region of a parallel state that have also reset another
+ * region.
+ */
 function resetRegions({ explored, machine }: FindingContext): readonly MachineFinding[] {
   // Several states may reset the same region on the same event, which is reported only once.
   const resets = new Map(
@@ -343,8 +356,8 @@ function finalStates({ chart }: SingleMachine): readonly string[] {
 }
 
 /**
- * The findings about the numbers that kept growing until the search stopped, and about the lists whose growth the
- * search has cut off.
+ * The findings about the numbers that kept growing until the search stopped, and about the lists
+ * whose growth the search has cut off.
  */
 function growingParts({ machine, system, growth }: FindingContext): readonly MachineFinding[] {
   const { stateSlots } = system;
@@ -360,7 +373,10 @@ function growingParts({ machine, system, growth }: FindingContext): readonly Mac
   });
 }
 
-/** For each leaf state, the event types that the machine never handled while that state was active, in any region. */
+/**
+ * For each leaf state, the event types that the machine never handled while that state was active,
+ * in any region.
+ */
 function ignoredEvents({ explored, model }: FindingContext): readonly MachineFinding[] {
   const types = [...new Set((model.processes[0]?.stimuli ?? []).map(({ type }) => type))];
   const going = explored.configurations.filter(

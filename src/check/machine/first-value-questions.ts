@@ -3,16 +3,19 @@ import type { MachineQuestion } from './finding.ts';
 type Context = Readonly<Record<string, unknown>>;
 
 /**
- * Finds out in which states a field of the context still has its initial value, to suggest a property that rules this
- * out.
+ * Finds out in which states a field of the context still has its initial value, to suggest a
+ * property that rules this out.
  */
 export class FirstValueQuestions {
   #first: Context | undefined;
-  /** The leaf states in which the machine starts. They are skipped, because initial values are expected there. */
+  /**
+   * The leaf states in which the machine starts. They are skipped, because initial values are
+   * expected there.
+   */
   #start: readonly string[] | undefined;
   /**
-   * For each state and field of the context, whether the field has had its initial value there, and whether it has had
-   * another.
+   * For each state and field of the context, whether the field has had its initial value there, and
+   * whether it has had another.
    */
   readonly #seen = new Map<string, MachineQuestion & { first: boolean; other: boolean }>();
 
@@ -35,8 +38,9 @@ export class FirstValueQuestions {
   }
 
   /**
-   * The most promising pair of a state and a field, to suggest as a property: a state in which a field that starts as
-   * null is sometimes set and sometimes still null. Otherwise, the last state in which a field has changed.
+   * The most promising pair of a state and a field, to suggest as a property: a state in which a
+   * field that starts as null is sometimes set and sometimes still null. Otherwise, the last state
+   * in which a field has changed.
    */
   best(): MachineQuestion | undefined {
     const changed = [...this.#seen.values()].filter(({ other }) => other);

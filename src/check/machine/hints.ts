@@ -29,12 +29,15 @@ export interface VisitedMachine {
   readonly start: LocalState;
   /** Whether all visited states pass a test. */
   readonly inAllStates: (test: (state: LocalState) => boolean) => boolean;
-  /** Whether the search has taken the transition with this name, such as `prepared.on.commit[1]`. */
+  /**
+   * Whether the search has taken the transition with this name, such as `prepared.on.commit[1]`.
+   */
   readonly isTaken: (name: string) => boolean;
 }
 
 /**
- * Facts about a machine that its author may not expect. They may be intended, so they are no problems.
+ * Facts about a machine that its author may not expect. They may be intended, so they are no
+ * problems.
  *
  * Cost: linear in the size of the chart and in the visited states.
  */
@@ -50,12 +53,15 @@ export function hintsAbout(chart: AnyStateMachine, seen: VisitedMachine): readon
 }
 
 /**
- * The hint about unused guards and actions is left out if there are more than this many: they probably belong to a
- * collection that several machines share.
+ * The hint about unused guards and actions is left out if there are more than this many: they
+ * probably belong to a collection that several machines share.
  */
 const unusedMax = 2;
 
-/** Guards and actions that are implemented but never named, and history states to which nothing leads. */
+/**
+ * Guards and actions that are implemented but never named, and history states to which nothing
+ * leads.
+ */
 function unusedNames(chart: AnyStateMachine, moves: readonly Transition[]): readonly Hint[] {
   const { guards, actions } = chart.implementations as Readonly<
     Record<'guards' | 'actions', Readonly<Record<string, unknown>>>
@@ -76,8 +82,9 @@ function unusedNames(chart: AnyStateMachine, moves: readonly Transition[]): read
 }
 
 /**
- * The strings in a machine's configuration and implementations, which show the guards and actions that it uses. Strings
- * in the code of functions count, as in `enqueue('notify')`. Those under a `context` key don't.
+ * The strings in a machine's configuration and implementations, which show the guards and actions
+ * that it uses. Strings in the code of functions count, as in `enqueue('notify')`. Those under a
+ * `context` key don't.
  */
 function textsIn(values: readonly unknown[]): ReadonlySet<string> {
   const texts = new Set<string>();
@@ -105,14 +112,14 @@ function isEmpty(value: unknown): boolean {
 }
 
 /**
- * The hint about fields of the context that always stay empty is left out if there are more than this many: the machine
- * is probably just a sketch.
+ * The hint about fields of the context that always stay empty is left out if there are more than
+ * this many: the machine is probably just a sketch.
  */
 const emptyMax = 2;
 
 /**
- * A hint about the fields of the context that are empty in every visited state, unless a transition that wasn't taken
- * may fill them.
+ * A hint about the fields of the context that are empty in every visited state, unless a transition
+ * that wasn't taken may fill them.
  */
 function neverFilled(
   chart: AnyStateMachine,
@@ -136,8 +143,8 @@ function neverFilled(
 }
 
 /**
- * A hint about a transition from a state to itself without `reenter`. XState 4 entered the state again, and XState 5
- * doesn't.
+ * A hint about a transition from a state to itself without `reenter`. XState 4 entered the state
+ * again, and XState 5 doesn't.
  */
 function notEnteredAgain(move: Transition): readonly Hint[] {
   const { source, target, reenters, type } = move;
@@ -155,8 +162,8 @@ function notEnteredAgain(move: Transition): readonly Hint[] {
 }
 
 /**
- * Hints about a transition that lacks one action which all others with the same event and target have. Such an
- * exception is often a mistake (Engler et al., "Bugs as Deviant Behavior", 2001).
+ * Hints about a transition that lacks one action which all others with the same event and target
+ * have. Such an exception is often a mistake (Engler et al., "Bugs as Deviant Behavior", 2001).
  */
 function unlikeOthers(
   chart: AnyStateMachine,
@@ -196,8 +203,9 @@ function operationsOf(effects: readonly ChartAction[]): readonly string[] {
 }
 
 /**
- * Whether it may be harmless that a transition lacks an action that similar transitions have. An entry or exit action
- * may do the same, or the field that the action would set may still have its initial value.
+ * Whether it may be harmless that a transition lacks an action that similar transitions have. An
+ * entry or exit action may do the same, or the field that the action would set may still have its
+ * initial value.
  */
 function mayHappenAnyway(
   chart: AnyStateMachine,

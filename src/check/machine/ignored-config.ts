@@ -19,8 +19,8 @@ const knownKeys = {
 } as const;
 
 /**
- * The keys that are mistakes inside `on`, because they belong beside `on` or in an `invoke`, each with its meaning in
- * the right place.
+ * The keys that are mistakes inside `on`, because they belong beside `on` or in an `invoke`, each
+ * with its meaning in the right place.
  */
 const misplacedInOn: ReadonlyMap<string, string> = new Map([
   ['onDone', 'the end of an actor or a state'],
@@ -29,7 +29,10 @@ const misplacedInOn: ReadonlyMap<string, string> = new Map([
   ['always', 'a transition without an event'],
 ]);
 
-/** Finds the parts of a machine's configuration that XState silently ignores, such as a misspelled key. */
+/**
+ * Finds the parts of a machine's configuration that XState silently ignores, such as a misspelled
+ * key.
+ */
 export function ignoredConfig(chart: AnyStateMachine): readonly MachineFinding[] {
   const leftovers = leftoverOptions(chart.config);
   return [
@@ -61,8 +64,8 @@ function unknownKeys(node: AnyStateNode): readonly MachineFinding[] {
       .filter((key) => !known.includes(key) && written[key] !== undefined)
       .map((key) => {
         const now = replacementOf(kind === 'machine' ? 'state' : kind, key, written[key]);
-        // The key `internal` of XState 4 only gets a note: `internal: true` keeps a transition from entering its state
-        // again, which is the default in XState 5.
+        // The key `internal` of XState 4 only gets a note: `internal: true` keeps a transition from
+        // entering its state again, which is the default in XState 5.
         const severity = now !== undefined || key === 'internal' ? 'note' : 'warning';
         const ignores = `XState ignores the key "${key}" of ${place}`;
         return {
@@ -84,7 +87,10 @@ function unknownKeys(node: AnyStateNode): readonly MachineFinding[] {
   ];
 }
 
-/** The objects in a value of the configuration, which may be one object, a list, or just the name of a target. */
+/**
+ * The objects in a value of the configuration, which may be one object, a list, or just the name of
+ * a target.
+ */
 function recordsIn(value: unknown): readonly Config[] {
   return [value].flat().filter((one): one is Config => typeof one === 'object' && one !== null);
 }

@@ -7,8 +7,8 @@ import { expressionsOf } from '../../protocol/send.ts';
 /** A guard or an action as the table of transitions on a machine's page shows it. */
 export interface CodePart {
   /**
-   * The name of the guard or action, or a summary with whole expressions of its code. Empty for a function that is too
-   * long to show.
+   * The name of the guard or action, or a summary with whole expressions of its code. Empty for a
+   * function that is too long to show.
    */
   readonly label: string;
   /** The inline functions that the label doesn't show. */
@@ -20,14 +20,20 @@ export interface WrittenFunction {
   /** The code of the body. An expression is on one line. */
   readonly text: string;
   readonly isExpression: boolean;
-  /** Where the function is written: the absolute path of its file, and its first line, counting from 1. */
+  /**
+   * Where the function is written: the absolute path of its file, and its first line, counting
+   * from 1.
+   */
   readonly place?: { readonly file: string; readonly line: number } | undefined;
 }
 
 /** Finds a function in the user's files. Undefined if it comes from a package. */
 export type FindWritten = (code: object) => WrittenFunction | undefined;
 
-/** An inline function whose expression has more characters than this isn't shown in the table, but behind a link. */
+/**
+ * An inline function whose expression has more characters than this isn't shown in the table, but
+ * behind a link.
+ */
 const expressionLengthMax = 80;
 
 /** Describes a guard or an action without cutting off any code. */
@@ -48,13 +54,14 @@ export function describeCode(
   const isAssignment = 'assignment' in Object(value);
   const hidden = [...written].flatMap(([code, body]) => {
     if (body === undefined) return [];
-    // A function with a name of its own, such as `isPaid`, is shown by that name, so its code isn't listed as hidden.
+    // A function with a name of its own, such as `isPaid`, is shown by that name, so its code isn't
+    // listed as hidden.
     const isNamed = (code === value || kind === 'guard') && guardText(code) !== inlineFunction;
     return isNamed || (label.includes(body.text) && !isAssignment) ? [] : [body];
   });
   if (hidden.length === 0) return { label: label || inlineFunction, hidden };
-  // A function that is too long to show becomes `…` in the label, so that the rest of a guard such as `and([…])` stays
-  // visible. If the function is the whole guard or action, the label is empty.
+  // A function that is too long to show becomes `…` in the label, so that the rest of a guard such
+  // as `and([…])` stays visible. If the function is the whole guard or action, the label is empty.
   return { label: label === inlineFunction ? '' : label.replaceAll(inlineFunction, '…'), hidden };
 }
 
@@ -76,7 +83,9 @@ export function listInlineFunctions(value: unknown): readonly object[] {
   });
 }
 
-/** Reads a function's body from its `toString()`, for a machine whose source files aren't available. */
+/**
+ * Reads a function's body from its `toString()`, for a machine whose source files aren't available.
+ */
 export const findCompiled: FindWritten = (code) => {
   const parsed = parseFunction(code);
   if (parsed === undefined || !('params' in parsed.root)) return undefined;

@@ -11,10 +11,16 @@ import { MachinePolicy } from './machine-policy.ts';
 /** For each machine that a factory has made, the generated arguments of that call. */
 const made = new WeakMap<AnyStateMachine, readonly unknown[]>();
 
-/** For each machine that a factory has made, the outside sources that the factory has read, such as `Date.now()`. */
+/**
+ * For each machine that a factory has made, the outside sources that the factory has read, such as
+ * `Date.now()`.
+ */
 const sourcesRead = new WeakMap<AnyStateMachine, ReadonlySet<string>>();
 
-/** The arguments that were generated for the function that made a machine. Undefined for any other machine. */
+/**
+ * The arguments that were generated for the function that made a machine. Undefined for any other
+ * machine.
+ */
 export function madeUpArguments(machine: AnyStateMachine): readonly unknown[] | undefined {
   return made.get(machine);
 }
@@ -27,8 +33,8 @@ export function readWhileMade(machine: AnyStateMachine): Iterable<string> {
 /**
  * Calls a function that makes a machine, with arguments that fit how the machine uses them.
  *
- * @param factory - Returns the machine, or an object with it, or is a class with it in a field. May throw any error if
- * an argument doesn't fit.
+ * @param factory - Returns the machine, or an object with it, or is a class with it in a field. May
+ *   throw any error if an argument doesn't fit.
  */
 export function machineMadeBy(
   factory: (...given: unknown[]) => AnyStateMachine,
@@ -43,7 +49,8 @@ export function machineMadeBy(
   const guesses = [
     ...(notes.madeWith === undefined ? [] : [() => notes.madeWith!]),
     () => fittingArguments(make, names, notes, false),
-    // Also try an empty object for each argument, because all options may have defaults, such as a default logger.
+    // Also try an empty object for each argument, because all options may have defaults, such as a
+    // default logger.
     () => names.map(() => ({})),
     () => fittingArguments(make, names, notes, true),
   ];
@@ -65,7 +72,8 @@ export function machineMadeBy(
 }
 
 /**
- * The most steps that are spent on finding a factory's arguments. The remaining time goes to the payloads of events.
+ * The most steps that are spent on finding a factory's arguments. The remaining time goes to the
+ * payloads of events.
  */
 const stepsMax = 600;
 
@@ -106,8 +114,8 @@ function fieldsOf(made: Method, given: readonly unknown[]): object {
 }
 
 /**
- * Makes a machine with the time, the random numbers and the browser that its steps get, so that it is the same each
- * time.
+ * Makes a machine with the time, the random numbers and the browser that its steps get, so that it
+ * is the same each time.
  */
 function withStoppedClocks(make: () => AnyStateMachine): AnyStateMachine {
   const policy = new MachinePolicy();
@@ -120,8 +128,8 @@ function withStoppedClocks(make: () => AnyStateMachine): AnyStateMachine {
 type Method = (...given: unknown[]) => unknown;
 
 /**
- * Finds a method of a class that creates a machine, and returns it as a function whose first argument stands for
- * `this`. Undefined if the value is no class, or has no such method.
+ * Finds a method of a class that creates a machine, and returns it as a function whose first
+ * argument stands for `this`. Undefined if the value is no class, or has no such method.
  */
 export function machineMethodOf({
   prototype,
@@ -150,7 +158,8 @@ export function makesMachine(code: object): boolean {
 
 /** The machine in the result of a function, such as `{ machine, selectors }`. */
 function machineIn(result: object): AnyStateMachine {
-  // An async factory gives no machine. Its rejection is ignored, because the generated arguments may have caused it.
+  // An async factory gives no machine. Its rejection is ignored, because the generated arguments
+  // may have caused it.
   if (result instanceof Promise) result.catch(() => undefined);
   const parts: readonly unknown[] = Object.values(result);
   const isMachine = (part: unknown): part is AnyStateMachine =>

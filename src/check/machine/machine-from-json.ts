@@ -8,8 +8,9 @@ import { isRecord } from '../../protocol/records.ts';
 type Json = Readonly<Record<string, unknown>>;
 
 /**
- * Makes a machine from JSON: either the argument of `createMachine`, as exported by Stately's editor, or the output of
- * `JSON.stringify(machine)`. The latter lacks `always` transitions and guards that are functions.
+ * Makes a machine from JSON: either the argument of `createMachine`, as exported by Stately's
+ * editor, or the output of `JSON.stringify(machine)`. The latter lacks `always` transitions and
+ * guards that are functions.
  *
  * JSON has no code, so everything that the machine names is replaced: see `implementMissing`.
  *
@@ -30,19 +31,23 @@ export function machineFromJson(value: unknown): AnyStateMachine | undefined {
   return machine;
 }
 
-/** For the configuration of each machine from `JSON.stringify(machine)`, the transitions that it may have lost. */
+/**
+ * For the configuration of each machine from `JSON.stringify(machine)`, the transitions that it may
+ * have lost.
+ */
 const lacking = new WeakMap<object, string>();
 
 /**
- * Says in words which transitions a machine from `JSON.stringify(machine)` may have lost, since that JSON omits
- * `always`. Undefined for any other machine.
+ * Says in words which transitions a machine from `JSON.stringify(machine)` may have lost, since
+ * that JSON omits `always`. Undefined for any other machine.
  */
 export function transitionsLost({ config }: AnyStateMachine): string | undefined {
   return lacking.get(config);
 }
 
 /**
- * Creates a machine if a value looks like the configuration that `createMachine` takes. Undefined for any other value.
+ * Creates a machine if a value looks like the configuration that `createMachine` takes. Undefined
+ * for any other value.
  */
 export function machineFromConfig(value: unknown): AnyStateMachine | undefined {
   if (!isRecord(value) || !isRecord(value.states)) return undefined;
@@ -51,8 +56,8 @@ export function machineFromConfig(value: unknown): AnyStateMachine | undefined {
 }
 
 /**
- * Whether JSON comes from `JSON.stringify(machine)` instead of being a configuration. Only XState's output has `order`
- * and `transitions`.
+ * Whether JSON comes from `JSON.stringify(machine)` instead of being a configuration. Only XState's
+ * output has `order` and `transitions`.
  */
 function isWritten(state: Json): boolean {
   return 'order' in state && Array.isArray(state.transitions);
@@ -111,19 +116,23 @@ function transitionConfig({ target, guard, actions, reenter, ...rest }: WrittenT
   return { target, guard, actions: actionsOf(actions), reenter, description, meta };
 }
 
-/** The user's own actions in a list, without those that XState adds to start and cancel the timers of a state. */
+/**
+ * The user's own actions in a list, without those that XState adds to start and cancel the timers
+ * of a state.
+ */
 function actionsOf(actions: unknown): readonly unknown[] {
   const own: readonly string[] = [actionTypes.raise, actionTypes.cancel];
   return (actions as readonly unknown[]).filter((action) => !own.includes(typeOf(action)));
 }
 
 /**
- * Gives the name `function` to the actions and guards that were functions before the machine became JSON. JSON has
- * `null` for such an action, and nothing for a guard.
+ * Gives the name `function` to the actions and guards that were functions before the machine became
+ * JSON. JSON has `null` for such an action, and nothing for a guard.
  */
 function named(config: unknown): unknown {
   if (Array.isArray(config)) {
-    // A transition that isn't the last alternative must have had a guard, or it would hide those after it.
+    // A transition that isn't the last alternative must have had a guard, or it would hide those
+    // after it.
     const isGuarded = (one: unknown, index: number) =>
       isRecord(one) && !('src' in one) && one.guard === undefined && index < config.length - 1;
     return config.map((one: unknown, index) =>

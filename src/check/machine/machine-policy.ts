@@ -12,18 +12,19 @@ import { guardResultOf } from './program-answers.ts';
 import { steadyValue } from './steady-data.ts';
 
 /**
- * Says how the engine treats a machine that is checked on its own. Such a machine was written for an application and
- * not for a check. So it may do things that are errors in a protocol's role, such as changing its context in place, and
- * this class notes them for the findings.
+ * Says how the engine treats a machine that is checked on its own. Such a machine was written for
+ * an application and not for a check. So it may do things that are errors in a protocol's role,
+ * such as changing its context in place, and this class notes them for the findings.
  */
 export class MachinePolicy implements ProcessPolicy, TrialNotes {
   /**
-   * The outside sources that steps have read and that the check has held constant, such as `Date.now()` and
-   * `localStorage`.
+   * The outside sources that steps have read and that the check has held constant, such as
+   * `Date.now()` and `localStorage`.
    */
   readonly fixedSources = new Set<string>();
   /**
-   * The types of the events on which the machine has changed its data in place. XState's observers don't notice that.
+   * The types of the events on which the machine has changed its data in place. XState's observers
+   * don't notice that.
    */
   readonly writers = new Set<string>();
   readonly snapshotReaders: Set<object>;
@@ -31,8 +32,9 @@ export class MachinePolicy implements ProcessPolicy, TrialNotes {
   readonly orderOmitters = new Set<object>();
   readonly madeUpIds = new Set<string>();
   /**
-   * Collects the classes whose instances have no visible fields. The check can't tell such instances apart, so it
-   * reports the class in the same list as `Date.now()` and the other inputs that it has held constant.
+   * Collects the classes whose instances have no visible fields. The check can't tell such
+   * instances apart, so it reports the class in the same list as `Date.now()` and the other inputs
+   * that it has held constant.
    */
   readonly classes = this.fixedSources;
   readonly guardResult = guardResultOf;
@@ -40,24 +42,24 @@ export class MachinePolicy implements ProcessPolicy, TrialNotes {
   readonly outsideActor = outsideActor;
   readonly emissions = 'dropped';
   /**
-   * A check never calls plain action functions, so it misses any events that they send. For a single machine, that is
-   * no error: the check sends the machine all its events at any moment anyway, and most other receivers are outside the
-   * check.
+   * A check never calls plain action functions, so it misses any events that they send. For a
+   * single machine, that is no error: the check sends the machine all its events at any moment
+   * anyway, and most other receivers are outside the check.
    */
   readonly unseenSends = 'assumed';
   /**
-   * The report needs no separate list of the events that the check has left out, because the findings already name all
-   * generated data.
+   * The report needs no separate list of the events that the check has left out, because the
+   * findings already name all generated data.
    */
   readonly listsOmittedEvents = false;
   /**
-   * The test for misspelled names is off: the events come from the chart itself, and keys that XState ignores become
-   * findings.
+   * The test for misspelled names is off: the events come from the chart itself, and keys that
+   * XState ignores become findings.
    */
   readonly checksNames = false;
   /**
-   * The engine verifies that local states which it treats as equal behave alike. These settings make that as cheap as
-   * possible, because the author is waiting and one step can be slow.
+   * The engine verifies that local states which it treats as equal behave alike. These settings
+   * make that as cheap as possible, because the author is waiting and one step can be slow.
    */
   readonly comparison = { extraStepsMax: 0, joinsStimuli: false, usesProof: false };
 
@@ -67,7 +69,10 @@ export class MachinePolicy implements ProcessPolicy, TrialNotes {
     this.globals = trial?.globals ?? emptyBrowser();
   }
 
-  /** Gives a step a clock that stands still, random numbers that are always the same, and an empty browser. */
+  /**
+   * Gives a step a clock that stands still, random numbers that are always the same, and an empty
+   * browser.
+   */
   run<Value>(step: () => Value): Outcome<Value> {
     standInForGlobals(this.globals);
     return withoutClock(step, this.fixedSources);
@@ -96,7 +101,10 @@ export class MachinePolicy implements ProcessPolicy, TrialNotes {
     );
   }
 
-  /** The events that the application may send to a child: any that the child handles, as a user interface could. */
+  /**
+   * The events that the application may send to a child: any that the child handles, as a user
+   * interface could.
+   */
   childEvents(child: AnyMachineSnapshot, declared: readonly EventObject[]): readonly EventObject[] {
     return typesForChild(child.machine, declared)
       .filter((type) => hearsIn(child, type))
@@ -108,8 +116,8 @@ export class MachinePolicy implements ProcessPolicy, TrialNotes {
 }
 
 /**
- * The event types that a child machine handles. If the user declares events that only a wildcard matches, they replace
- * the types that the check would make up for that wildcard.
+ * The event types that a child machine handles. If the user declares events that only a wildcard
+ * matches, they replace the types that the check would make up for that wildcard.
  */
 function typesForChild(
   machine: AnyStateMachine,
@@ -124,8 +132,8 @@ function typesForChild(
 }
 
 /**
- * The outside sources, such as `Date.now()`, that were held constant for a single machine in its check or its trial
- * runs. Empty for other models.
+ * The outside sources, such as `Date.now()`, that were held constant for a single machine in its
+ * check or its trial runs. Empty for other models.
  */
 export function fixedSourcesOf(model: Model): readonly string[] {
   const before = model.protocol.machine?.trial.fixedSources ?? [];

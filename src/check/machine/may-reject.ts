@@ -7,9 +7,9 @@ import {
 } from '../../engine/functions/function-source.ts';
 
 /**
- * Whether the code of a function shows that its promise can be rejected: outside `try`, it throws, rejects, or waits
- * for a call that isn't known to be safe (as `sleep` is). This only ranks a finding: the missing `onError` is reported
- * either way.
+ * Whether the code of a function shows that its promise can be rejected: outside `try`, it throws,
+ * rejects, or waits for a call that isn't known to be safe (as `sleep` is). This only ranks a
+ * finding: the missing `onError` is reported either way.
  */
 export function mayReject(parsed: ParsedFunction | undefined): boolean {
   if (parsed === undefined) return false;
@@ -24,8 +24,8 @@ export function mayReject(parsed: ParsedFunction | undefined): boolean {
   const awaited = uncaught.flatMap((node) =>
     node.type === 'AwaitExpression' || node.type === 'ReturnStatement' ? (node.argument ?? []) : [],
   );
-  // In a chain such as `fetch(url).then(…)`, only the first call, `fetch`, decides whether the promise may be rejected.
-  // That call starts at the same position in the code as the whole chain.
+  // In a chain such as `fetch(url).then(…)`, only the first call, `fetch`, decides whether the
+  // promise may be rejected. That call starts at the same position in the code as the whole chain.
   const starts = new Set([...awaited, ...parsed.results].map(({ start }) => start));
   return uncaught.some((node) => {
     if (node.type !== 'CallExpression' || !starts.has(node.start)) return false;

@@ -4,7 +4,10 @@ import { checkSync } from '../check.ts';
 import { protocolOfMachine } from './protocol-of-machine.ts';
 import { implementMissing } from './missing-names.ts';
 
-/** A page as people write it whose component implements the names, with `useMachine(page.provide(…))`. */
+/**
+ * A page as people write it whose component implements the names, with
+ * `useMachine(page.provide(…))`.
+ */
 const page = createMachine({
   initial: 'form',
   states: {

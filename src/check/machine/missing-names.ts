@@ -5,10 +5,10 @@ import { missingNames, nodesOf, type MissingName } from '../../engine/statechart
 import { payloadOf } from './payload.ts';
 
 /**
- * Supplies the implementations that a machine expects from `machine.provide(…)`. A missing action does nothing. A
- * missing actor can finish or fail at any moment, or just keeps running if no state awaits its end. The length of a
- * delay makes no difference, because timers can fire in any order. Both results of a guard are explored, except when a
- * timer fires: a check leaves out such steps.
+ * Supplies the implementations that a machine expects from `machine.provide(…)`. A missing action
+ * does nothing. A missing actor can finish or fail at any moment, or just keeps running if no state
+ * awaits its end. The length of a delay makes no difference, because timers can fire in any order.
+ * Both results of a guard are explored, except when a timer fires: a check leaves out such steps.
  *
  * @param parents - The machines that run this one. A machine can run itself.
  * @returns The machine itself if nothing is missing.
@@ -59,8 +59,8 @@ function placeholders({ implementations }: AnyStateMachine): readonly MissingNam
 }
 
 /**
- * Whether a value isn't a real implementation: it is an empty object, or an argument that the check has made up for the
- * machine's factory.
+ * Whether a value isn't a real implementation: it is an empty object, or an argument that the check
+ * has made up for the machine's factory.
  */
 function isPlaceholder(section: MissingName['section'], value: unknown): boolean {
   if (typeof value === 'object' && value !== null && payloadOf(value) !== undefined) return true;
@@ -75,14 +75,15 @@ function isLogic(value: unknown): value is AnyActorLogic {
 
 const replacements = {
   actions: () => () => undefined,
-  // The stub for a missing guard. It has no parameters, so a check takes the guard's result from an extra field of the
-  // event and doesn't call the stub: see `guardResultOf`. A timer's event has no such field, so then the stub throws.
+  // The stub for a missing guard. It has no parameters, so a check takes the guard's result from an
+  // extra field of the event and doesn't call the stub: see `guardResultOf`. A timer's event has no
+  // such field, so then the stub throws.
   guards: (name) => () => {
     throw new Error(`Guard '${name}' is not implemented.`);
   },
   delays: () => 1000,
-  // The stub for a missing actor never runs. Its code has a `reject` so that `mayReject`, which reads that code,
-  // concludes that the real promise may fail.
+  // The stub for a missing actor never runs. Its code has a `reject` so that `mayReject`, which
+  // reads that code, concludes that the real promise may fail.
   actors: (name, machine) =>
     nodesOf(machine).some((node) => expectsEnd(node, name))
       ? xstate.fromPromise(() => Promise.reject(new Error(`The program provides ${name}.`)))

@@ -39,13 +39,17 @@ import { strictPolicy } from '../../protocol/policy.ts';
 export interface ExamplePayloads {
   readonly events: readonly MachineEvent[];
   /**
-   * An example of the machine's input. Undefined if the machine doesn't read its input, or if the user has declared it.
+   * An example of the machine's input. Undefined if the machine doesn't read its input, or if the
+   * user has declared it.
    */
   readonly input?: unknown;
   readonly actors: Readonly<Record<string, ActorAnswers>>;
 }
 
-/** The result of {@link examplePayloads}: the examples, and what the trial runs have shown about the machine. */
+/**
+ * The result of {@link examplePayloads}: the examples, and what the trial runs have shown about the
+ * machine.
+ */
 export interface Probed extends Pick<ProbeResult, 'sizes' | 'missesValue'> {
   readonly examples: ExamplePayloads;
   /** Whether the machine reaches its initial state without an error. */
@@ -59,8 +63,8 @@ const stepsMax = 4000;
 const stepsPerInput = 300;
 
 /**
- * Finds out which payloads a machine expects: runs it with values that record how they are used, and makes
- * examples that can be used in the same way.
+ * Finds out which payloads a machine expects: runs it with values that record how they are used,
+ * and makes examples that can be used in the same way.
  *
  * @param types - The event types that the machine can receive.
  * @param parents - The machines that invoke this one. A machine can invoke itself.
@@ -76,8 +80,8 @@ export function examplePayloads(
   if (parents.length === 0) calledNames.clear();
   const probed = probe(run, types, notes, parents);
   if (!isRecord(notes.input) || !probed.missesValue) return probed;
-  // A field that the user's `input` leaves out may be optional, so such fields are generated only if the machine fails
-  // without them.
+  // A field that the user's `input` leaves out may be optional, so such fields are generated only
+  // if the machine fails without them.
   const madeUp = probe(run, types, { ...notes, input: undefined }, parents).examples.input;
   const input = completed(notes.input, madeUp);
   const whole = probe(run, types, { ...notes, input }, parents);
@@ -86,8 +90,8 @@ export function examplePayloads(
 }
 
 /**
- * Fills the gaps in a value that the user has declared, such as the machine's input, with the fields of a generated
- * example. Declared fields stay as they are.
+ * Fills the gaps in a value that the user has declared, such as the machine's input, with the
+ * fields of a generated example. Declared fields stay as they are.
  */
 function completed(declared: unknown, example: unknown): unknown {
   if (declared === undefined) return example;
@@ -97,7 +101,8 @@ function completed(declared: unknown, example: unknown): unknown {
 }
 
 /**
- * How often a trial run is repeated because its errors have revealed more about a payload, such as a missing method.
+ * How often a trial run is repeated because its errors have revealed more about a payload, such as
+ * a missing method.
  */
 const repeatsMax = 4;
 
@@ -144,8 +149,9 @@ function probe(
       return [
         // Of the actors whose code never runs, only promises have an output.
         ...(kind === 'promise' ? answer('done', onDone, 'output') : []),
-        // Only let the actor fail if the machine has an `onError` for it. Otherwise XState itself would read the error
-        // to stop the machine, and that would look like a use of the error by the machine.
+        // Only let the actor fail if the machine has an `onError` for it. Otherwise XState itself
+        // would read the error to stop the machine, and that would look like a use of the error by
+        // the machine.
         ...(hearsAt(node, onError) ? answer('error', onError, 'error') : []),
       ];
     });
@@ -196,8 +202,8 @@ function probe(
     const found = payload.examples();
     // If the machine only passes the event on and reads no field, the event needs no payload.
     if (kind === 'event' && Object.keys(found[0] as object).length === 0) return undefined;
-    // If the machine adds the payload to a list, make several with different ids, because it may refuse the same id
-    // twice.
+    // If the machine adds the payload to a list, make several with different ids, because it may
+    // refuse the same id twice.
     const hasId = listed.has(name) && idIn(found[0]) !== undefined;
     if (kind !== 'event' || found.length > 1 || !hasId) return found;
     return Array.from({ length: itemsNeeded(machine) }, (_, index) =>
@@ -243,21 +249,22 @@ function probe(
     missesValue,
   });
   if (payloads.size === 0 && !inputPayload.isUsed) return { examples, ...resultOfRun(explored) };
-  // Run once more with the generated examples. A concrete value, such as an id, can lead the machine to data that the
-  // proxy for the unknown payload didn't.
+  // Run once more with the generated examples. A concrete value, such as an id, can lead the
+  // machine to data that the proxy for the unknown payload didn't.
   const known = {
     events: [...events, ...examples.events],
     actors: { ...examples.actors, ...actors },
   };
   if (!inputPayload.isUsed) return { examples, ...resultOfRun(run(input, known)) };
-  // A check starts the machine with a single input. So take the example with which the machine reaches the most states:
-  // an example such as `{ disabled: true }` could keep it from doing anything.
+  // A check starts the machine with a single input. So take the example with which the machine
+  // reaches the most states: an example such as `{ disabled: true }` could keep it from doing
+  // anything.
   const inputs = inputPayload.examples();
   const reach = (one: unknown, steps: number) =>
     guards.asWritten(() => run(one, known, steps).reached);
   const reached = inputs.map((one) => reach(one, inputs.length > 1 ? stepsPerInput : 0));
-  // If no example lets the machine start, try an empty input: a field with methods can't be generated, but may be
-  // optional.
+  // If no example lets the machine start, try an empty input: a field with methods can't be
+  // generated, but may be optional.
   const isEmptyBetter = Math.max(...reached) === 0 && reach({}, 0) > 0;
   const best = isEmptyBetter ? {} : inputs[reached.indexOf(Math.max(...reached))];
   return { examples: { ...examples, input: best }, ...resultOfRun(run(best, known)) };
@@ -273,7 +280,8 @@ function partsRead(chart: AnyStateMachine): readonly string[] {
 }
 
 /**
- * Calls `nameIn` for each syntax node in a machine's guards and actions, and returns the distinct names that it finds.
+ * Calls `nameIn` for each syntax node in a machine's guards and actions, and returns the distinct
+ * names that it finds.
  */
 export function namesInCode(
   { config, implementations }: AnyStateMachine,
@@ -281,8 +289,8 @@ export function namesInCode(
 ): readonly string[] {
   const parts = new Set<unknown>([config, implementations.guards, implementations.actions]);
   const names = new Set<string>();
-  // The loop also visits the nested values that it adds. XState keeps the user's functions in fields of its own
-  // objects.
+  // The loop also visits the nested values that it adds. XState keeps the user's functions in
+  // fields of its own objects.
   for (const part of parts) {
     if (Object(part) !== part || payloadOf(part) !== undefined || isMachine(part)) continue;
     for (const inside of Object.values(part as object)) parts.add(inside);
@@ -301,7 +309,10 @@ function idIn(payload: unknown, depth = 1): unknown {
   return fields.map(([, part]) => idIn(part, 0)).find((id) => id !== undefined);
 }
 
-/** Gives events such as `{ type: 'ready', playerId }` the ids of the items that other events add to a list. */
+/**
+ * Gives events such as `{ type: 'ready', playerId }` the ids of the items that other events add to
+ * a list.
+ */
 function withListedIds(
   events: readonly MachineEvent[],
   listed: ReadonlySet<string>,
@@ -319,7 +330,8 @@ function withListedIds(
 }
 
 /**
- * Examples for the machines that a machine invokes or spawns, by name: their events, and the results of their actors.
+ * Examples for the machines that a machine invokes or spawns, by name: their events, and the
+ * results of their actors.
  */
 function actorsOfChildren(
   children: ReadonlyMap<string, unknown>,
@@ -337,12 +349,13 @@ function actorsOfChildren(
     const { events, actors } = examplePayloads(
       { chart: machine, policy: strictPolicy() },
       all,
-      // Leave out the declared TypeScript types: they describe the parent machine's actors, not those of this child.
+      // Leave out the declared TypeScript types: they describe the parent machine's actors, not
+      // those of this child.
       { ...notes, types: undefined },
       parents,
     ).examples;
-    // The child's chart doesn't name the events that its wildcard transitions handle, so these events are listed even
-    // if they have no payload.
+    // The child's chart doesn't name the events that its wildcard transitions handle, so these
+    // events are listed even if they have no payload.
     const bare = unnamed.filter((type) => events.every((event) => event.type !== type));
     const receives = [...events, ...bare.map((type) => ({ type }))];
     const own = receives.length === 0 ? [] : names.map((name) => ({ [name]: { receives } }));
@@ -361,8 +374,8 @@ interface Invocation {
 }
 
 /**
- * Lists the invoked actors of a copy of a chart by the id of their state, and replaces them by actors that do nothing.
- * Without any actor, a step that sends an event to one would fail.
+ * Lists the invoked actors of a copy of a chart by the id of their state, and replaces them by
+ * actors that do nothing. Without any actor, a step that sends an event to one would fail.
  */
 function takeInvocations(machine: AnyStateMachine): ReadonlyMap<string, readonly Invocation[]> {
   const idle = xstate.fromTransition(() => undefined, undefined);
@@ -385,7 +398,8 @@ function takeInvocations(machine: AnyStateMachine): ReadonlyMap<string, readonly
 }
 
 /**
- * How many different items a list may need: as many as a guard compares its length with, such as the players of a game.
+ * How many different items a list may need: as many as a guard compares its length with, such as
+ * the players of a game.
  */
 function itemsNeeded({ implementations, root }: AnyStateMachine): number {
   const guards = [
@@ -405,10 +419,12 @@ function itemsNeeded({ implementations, root }: AnyStateMachine): number {
 }
 
 /**
- * The most different items that are generated for a list, such as players of a game. More could be added in too many
- * orders.
+ * The most different items that are generated for a list, such as players of a game. More could be
+ * added in too many orders.
  */
 const itemsMax = 4;
 
-/** How many items a list gets if a guard compares its length with something other than a literal. */
+/**
+ * How many items a list gets if a guard compares its length with something other than a literal.
+ */
 const itemsIfComputed = 3;

@@ -6,53 +6,58 @@ import { searchedBy } from './searched-values.ts';
 type Kind = 'text' | 'number' | 'list' | 'record' | 'actor' | 'function';
 
 /**
- * In a trial run, a machine gets proxies in place of values that aren't known yet. This maps each proxy to the
- * `Payload` that tracks how it is used.
+ * In a trial run, a machine gets proxies in place of values that aren't known yet. This maps each
+ * proxy to the `Payload` that tracks how it is used.
  */
 const payloads = new WeakMap<object, Payload>();
 
 /**
- * The `Payload` that tracks how a proxy from {@link Payload.asValue} or {@link Payload.asEvent} is used. Undefined for
- * any other value.
+ * The `Payload` that tracks how a proxy from {@link Payload.asValue} or {@link Payload.asEvent} is
+ * used. Undefined for any other value.
  */
 export function payloadOf(value: unknown): Payload | undefined {
   return payloads.get(value as object);
 }
 
 /**
- * Whether `prototype` has the member `name` and `other` doesn't. For example, strings have `trim` and arrays don't, so
- * a payload on which the machine calls `trim` is a string.
+ * Whether `prototype` has the member `name` and `other` doesn't. For example, strings have `trim`
+ * and arrays don't, so a payload on which the machine calls `trim` is a string.
  */
 function isOnlyIn(name: string, prototype: object, other: object): boolean {
   return name in prototype && !(name in other);
 }
 
-/** Whether the name of a field suggests that it holds an id, such as `id`, `user_id` or `playerId`. */
+/**
+ * Whether the name of a field suggests that it holds an id, such as `id`, `user_id` or `playerId`.
+ */
 export function isId(field: string): boolean {
   return /^(?:uu)?id$|_id$|[a-z]I[Dd]$/.test(field);
 }
 
 /**
- * The string that an unknown payload converts to, until its possible values are known. It also works as an index of a
- * list.
+ * The string that an unknown payload converts to, until its possible values are known. It also
+ * works as an index of a list.
  */
 export const unnamedKey = '0';
 
-/** The unknown values that the current step has used as a key, such as `event.field` in `form[event.field]`. */
+/**
+ * The unknown values that the current step has used as a key, such as `event.field` in
+ * `form[event.field]`.
+ */
 export const keysRead: Payload[] = [];
 
 /** The payloads whose fields the current step has copied, as in `{ ...form, ...event.changes }`. */
 export const spreadNow: Payload[] = [];
 
 /**
- * The unknown values that were first treated as strings and then turned out to be lists. No guard has seen them as
- * lists, so the trial run is repeated.
+ * The unknown values that were first treated as strings and then turned out to be lists. No guard
+ * has seen them as lists, so the trial run is repeated.
  */
 export const lateLists = new Set<Payload>();
 
 /**
- * The names of the fields that the machine has tried to call. From then on, the proxies for unknown values have methods
- * with these names.
+ * The names of the fields that the machine has tried to call. From then on, the proxies for unknown
+ * values have methods with these names.
  */
 export const calledNames = new Set<string>();
 
@@ -63,8 +68,8 @@ export const typesRead: Payload[] = [];
 const read = new Set<Payload>();
 
 /**
- * The prototype for the target of each proxy that stands for an unknown value. It keeps the proxy from counting as a
- * plain object, which would be frozen or copied before the machine uses it.
+ * The prototype for the target of each proxy that stands for an unknown value. It keeps the proxy
+ * from counting as a plain object, which would be frozen or copied before the machine uses it.
  */
 const unknownValue = Object.create(Object.prototype) as object;
 
@@ -77,7 +82,10 @@ const copiedMax = 12;
 /** The maximum number of examples of one payload. */
 const examplesMax = 16;
 
-/** A number in a guard that is below this may be the length of a string, so a string of that length is tried. */
+/**
+ * A number in a guard that is below this may be the length of a string, so a string of that length
+ * is tried.
+ */
 const textLengthLimit = 100;
 /** How deep the fields of an example are nested at most. */
 const depthMax = 12;
@@ -85,14 +93,16 @@ const depthMax = 12;
 /** The keys by which XState recognizes actors and references to them. */
 const marksOfActors: ReadonlySet<string | symbol> = new Set(['sessionId', 'xstate$$type']);
 
-/** Whether JavaScript itself looks this method up on any object, to await it or to write it as JSON. */
+/**
+ * Whether JavaScript itself looks this method up on any object, to await it or to write it as JSON.
+ */
 function isAskedByPrograms(name: string): boolean {
   return name === 'then' || name === 'toJSON';
 }
 
 /**
- * A value that isn't known yet, such as the payload of an event. Its proxy records how a machine uses it, and it then
- * makes examples that can be used in the same way.
+ * A value that isn't known yet, such as the payload of an event. Its proxy records how a machine
+ * uses it, and it then makes examples that can be used in the same way.
  */
 export class Payload {
   readonly #name: string;
@@ -104,34 +114,44 @@ export class Payload {
   #isNumeric = false;
   /** Whether the machine has converted the value to a string, for example to use it as a key. */
   #isKey = false;
-  /** The start and the end that the machine expects of the string. After `includes('@')`, the example ends with `@`. */
+  /**
+   * The start and the end that the machine expects of the string. After `includes('@')`, the
+   * example ends with `@`.
+   */
   readonly #expected = { start: '', end: '' };
 
   /**
-   * The only values worth trying for this payload, such as the keys of the object that it indexes. Empty if they aren't
-   * known.
+   * The only values worth trying for this payload, such as the keys of the object that it indexes.
+   * Empty if they aren't known.
    */
   #choices: readonly unknown[] = [];
   #chosen = 0;
   /**
-   * Further values for this payload that change what a guard returns. An entry may be the proxy for another unknown
-   * payload, and then stands for that payload's examples.
+   * Further values for this payload that change what a guard returns. An entry may be the proxy for
+   * another unknown payload, and then stands for that payload's examples.
    */
   readonly #compared = new Set<unknown>();
   /** If the value is a list, further lengths that change what a guard returns. */
   readonly #lengths = new Set<number>();
   #isListing = false;
   #settled: unknown;
-  /** The candidate value that the machine gets in place of the proxy, while {@link tryValues} tries it. */
+  /**
+   * The candidate value that the machine gets in place of the proxy, while {@link tryValues} tries
+   * it.
+   */
   #tried: { readonly value: unknown } | undefined;
 
   /**
-   * Tracks how the machine uses the result of calling this value. Undefined unless the machine has called the value.
+   * Tracks how the machine uses the result of calling this value. Undefined unless the machine has
+   * called the value.
    */
   #result: Payload | undefined;
   readonly #isCallable: boolean;
 
-  /** @param isCallable - Whether the value, or a field of it, may be a function. Its examples then aren't JSON. */
+  /**
+   * @param isCallable - Whether the value, or a field of it, may be a function. Its examples then
+   *   aren't JSON.
+   */
   constructor(name: string, isCallable = false) {
     this.#name = name.replace(calledSuffix, '');
     this.#isCallable = isCallable;
@@ -142,7 +162,10 @@ export class Payload {
     return this.#isRead || this.#kind !== undefined;
   }
 
-  /** Adds this value to an event as the field `name`, with a getter that records when the machine reads it. */
+  /**
+   * Adds this value to an event as the field `name`, with a getter that records when the machine
+   * reads it.
+   */
   asField(event: object, name: string): object {
     const get = () => {
       this.#isRead = true;
@@ -151,13 +174,17 @@ export class Payload {
     return Object.defineProperty(event, name, { get, enumerable: true });
   }
 
-  /** Records how XState itself uses the value: as the receiver of an event, as a delay, or as the id of an actor. */
+  /**
+   * Records how XState itself uses the value: as the receiver of an event, as a delay, or as the id
+   * of an actor.
+   */
   useAs(kind: 'actor' | 'number' | 'text'): void {
     this.#kind = kind;
   }
 
   /**
-   * Records the only values that are worth trying for this payload. Each call returns the next of them, in rotation.
+   * Records the only values that are worth trying for this payload. Each call returns the next of
+   * them, in rotation.
    */
   choose(choices: readonly unknown[]): unknown {
     this.#choices = choices;
@@ -166,15 +193,18 @@ export class Payload {
   }
 
   /**
-   * Fixes the possible values of the payload, such as the name of a state. From now on, the machine gets the first of
-   * them in place of a proxy.
+   * Fixes the possible values of the payload, such as the name of a state. From now on, the machine
+   * gets the first of them in place of a proxy.
    */
   settle(...values: readonly unknown[]): void {
     this.#choices = values;
     this.#settled = values[0];
   }
 
-  /** Gives the payload the fields of the object into which the machine has spread it, with values of the same types. */
+  /**
+   * Gives the payload the fields of the object into which the machine has spread it, with values of
+   * the same types.
+   */
   copyFields(record: object): void {
     if (this.#kind !== 'record' || this.#fields.size > 0) return;
     for (const [name, value] of Object.entries(record).slice(0, copiedMax)) {
@@ -191,15 +221,18 @@ export class Payload {
   }
 
   /**
-   * Adds a field with the given possible values to the payload, such as `isOnline()` with true and false. Each call
-   * returns the next of these values, in rotation. Undefined if the payload is known not to be an object with fields.
+   * Adds a field with the given possible values to the payload, such as `isOnline()` with true and
+   * false. Each call returns the next of these values, in rotation. Undefined if the payload is
+   * known not to be an object with fields.
    */
   say(name: string, choices: readonly unknown[]): unknown {
     if (this.#kind !== undefined && this.#kind !== 'record') return undefined;
     return this.#child(name).choose(choices);
   }
 
-  /** A proxy that records how the machine uses it. After {@link settle}, the fixed value instead. */
+  /**
+   * A proxy that records how the machine uses it. After {@link settle}, the fixed value instead.
+   */
   asValue(): unknown {
     if (this.#settled !== undefined) return this.#settled;
     const target = this.#isCallable ? () => undefined : (Object.create(unknownValue) as object);
@@ -218,7 +251,10 @@ export class Payload {
     return value;
   }
 
-  /** A proxy for an event that has the fields of `known`, and records how the machine uses any other field. */
+  /**
+   * A proxy for an event that has the fields of `known`, and records how the machine uses any other
+   * field.
+   */
   asEvent<Event extends object>(known: Event): Event {
     const event = new Proxy(known, {
       get: (target, key) =>
@@ -236,21 +272,21 @@ export class Payload {
 
   /** Examples of the value, with all choices of its fields. The first one is the simplest. */
   examples(depth = 0): readonly unknown[] {
-    // The depth is limited, because a loop in the machine may have followed a field such as `parent` thousands of
-    // times.
+    // The depth is limited, because a loop in the machine may have followed a field such as
+    // `parent` thousands of times.
     if (depth > depthMax) return [null];
-    // A deeply nested list, such as the `children` in a tree, gets an empty example. That ends the nesting with a value
-    // that any code can handle.
+    // A deeply nested list, such as the `children` in a tree, gets an empty example. That ends the
+    // nesting with a value that any code can handle.
     if (this.#kind === 'list' && depth > depthMax / 2) return [[]];
     if (this.#choices.length > 0) return this.#choices;
-    // Listing a payload's examples also lists those of the payloads that it is compared with. Two payloads may be
-    // compared with each other, so stop before the recursion becomes endless.
+    // Listing a payload's examples also lists those of the payloads that it is compared with. Two
+    // payloads may be compared with each other, so stop before the recursion becomes endless.
     if (this.#isListing) return [];
     this.#isListing = true;
     const compared = [...this.#compared].flatMap((value) => {
       const payload = payloadOf(value);
-      // If a guard compares two unknown fields with the same name, such as two `id`s, both get the example `'id'`. Add
-      // `'id2'`, so that they can also differ.
+      // If a guard compares two unknown fields with the same name, such as two `id`s, both get the
+      // example `'id'`. Add `'id2'`, so that they can also differ.
       const other = payload !== undefined && payload.#name === this.#name ? [`${this.#name}2`] : [];
       const values = [...(payload?.examples(depth + 1) ?? [value]), ...other];
       return values.filter((one) => this.#fits(one));
@@ -260,7 +296,10 @@ export class Payload {
     return [...new Map(examples.map((one) => [JSON.stringify(one), one])).values()];
   }
 
-  /** Whether a candidate value has the type, such as string or list, that the machine expects of this payload. */
+  /**
+   * Whether a candidate value has the type, such as string or list, that the machine expects of
+   * this payload.
+   */
   #fits(value: unknown): boolean {
     switch (this.#kind) {
       case undefined:
@@ -301,8 +340,8 @@ export class Payload {
       case 'text':
         return [this.#isNumeric ? '1' : this.#expected.start + this.#name + this.#expected.end];
       default:
-        // A value that is only used as a key gets the example 0, which works both in a string and as an index of a
-        // list.
+        // A value that is only used as a key gets the example 0, which works both in a string and
+        // as an index of a list.
         if (this.#isKey) return [0];
         return [this.#compared.has(false) ? true : this.#name];
     }
@@ -315,8 +354,8 @@ export class Payload {
   }
 
   /**
-   * Tries candidate values for this payload, until a guard does something new: it returns another result, or reads more
-   * payloads. The guard keeps getting that value until {@link forget}.
+   * Tries candidate values for this payload, until a guard does something new: it returns another
+   * result, or reads more payloads. The guard keeps getting that value until {@link forget}.
    *
    * @param known - The descriptions of what the guard has done so far.
    * @param evaluate - Runs the guard, and describes what it does.
@@ -341,8 +380,8 @@ export class Payload {
       record: [],
       actor: [],
       function: [],
-      // The candidates for a payload of unknown type. A field that is named like an id first gets its own name, such as
-      // `'userId'`, because its generated example will be that string.
+      // The candidates for a payload of unknown type. A field that is named like an id first gets
+      // its own name, such as `'userId'`, because its generated example will be that string.
       unknown: [
         ...(isId(this.#name) ? [this.#name] : []),
         false,
@@ -356,20 +395,21 @@ export class Payload {
       this.#tried = { value };
       return { value, did: evaluate() };
     });
-    // Prefer a value that changes the guard's result to one that only makes the guard read more fields.
+    // Prefer a value that changes the guard's result to one that only makes the guard read more
+    // fields.
     const resultIn = (did: string) => did.split(' ')[0];
     const results = new Set([...known].map(resultIn));
     const changing = found.filter(({ did }) => !results.has(resultIn(did)));
-    // If the guard's result changes when this payload is set to another unknown payload, the guard compares the two.
-    // That is noted even if another candidate is chosen below.
+    // If the guard's result changes when this payload is set to another unknown payload, the guard
+    // compares the two. That is noted even if another candidate is chosen below.
     for (const { value } of changing) if (payloadOf(value) !== undefined) this.#compared.add(value);
     const best = changing[0] ?? found.find(({ did }) => !known.has(did));
     if (best !== undefined) {
       const { value, did } = best;
       this.#tried = { value };
       known.add(did);
-      // Evaluate once more, so that `read` holds the payloads that the guard reads with this value. The caller tries
-      // those next.
+      // Evaluate once more, so that `read` holds the payloads that the guard reads with this value.
+      // The caller tries those next.
       evaluate();
       if (Array.isArray(value) && value.length > 0) this.#lengths.add(value.length);
       else this.#compared.add(value);
@@ -379,13 +419,16 @@ export class Payload {
     return false;
   }
 
-  /** Discards the candidate value from {@link tryEach}, so that the machine gets the proxy again. */
+  /**
+   * Discards the candidate value from {@link tryEach}, so that the machine gets the proxy again.
+   */
   forget(): void {
     this.#tried = undefined;
   }
 
   /**
-   * A copy of a value, such as a context, in which each payload that is being tried is replaced by its candidate value.
+   * A copy of a value, such as a context, in which each payload that is being tried is replaced by
+   * its candidate value.
    */
   static triedIn(value: unknown, depth = 3): unknown {
     const payload = payloadOf(value);
@@ -397,7 +440,10 @@ export class Payload {
     return Array.isArray(value) ? parts.map(([, part]) => part) : Object.fromEntries(parts);
   }
 
-  /** Answers the operator `in`: the value claims to have any field, except those by which XState recognizes actors. */
+  /**
+   * Answers the operator `in`: the value claims to have any field, except those by which XState
+   * recognizes actors.
+   */
   #has(key: string | symbol): boolean {
     if (marksOfActors.has(key)) return false;
     if (typeof key === 'string') read.add(this.#child(key));
@@ -418,7 +464,8 @@ export class Payload {
   }
 
   /**
-   * The value that the machine gets when it reads this payload: the candidate that is being tried, or else the proxy.
+   * The value that the machine gets when it reads this payload: the candidate that is being tried,
+   * or else the proxy.
    */
   #value(): unknown {
     read.add(this);
@@ -440,14 +487,15 @@ export class Payload {
     if (isOnlyIn(name, Number.prototype, Object.prototype)) return this.#as('number', 1, name);
     if (name in Object.prototype) return Reflect.get({}, name) as unknown;
     if (name === 'includes') return this.#expect('end');
-    // Arrays and strings both have the remaining members, such as `length` and `slice`. Assume a string.
+    // Arrays and strings both have the remaining members, such as `length` and `slice`. Assume a
+    // string.
     if (name in Array.prototype) return this.#as('text', 'text', name);
     return this.#member(name);
   }
 
   /**
-   * Reads a field or a method of the unknown value, with a name that no built-in type has. The result of a method
-   * `accepts` is stored as the field `accepts ()`.
+   * Reads a field or a method of the unknown value, with a name that no built-in type has. The
+   * result of a method `accepts` is stored as the field `accepts ()`.
    */
   #member(name: string): unknown {
     if (calledNames.has(name)) {
@@ -461,8 +509,8 @@ export class Payload {
   }
 
   /**
-   * Stands in for `startsWith`, `endsWith` or `includes`: it returns true, and records the argument so that the example
-   * string contains it.
+   * Stands in for `startsWith`, `endsWith` or `includes`: it returns true, and records the argument
+   * so that the example string contains it.
    */
   #expect(place: 'start' | 'end'): (part: unknown) => boolean {
     this.#as('text', 'text', 'length');
@@ -497,8 +545,8 @@ export class Payload {
   }
 
   /**
-   * Records that the value is a string or a number, and returns the member `name` of an example, such as the method
-   * `trim`.
+   * Records that the value is a string or a number, and returns the member `name` of an example,
+   * such as the method `trim`.
    */
   #as(kind: Kind, example: string | number, name: string): unknown {
     if (this.#kind === undefined || this.#kind === 'number') this.#kind = kind;
@@ -508,8 +556,8 @@ export class Payload {
 
   #symbol(key: symbol): unknown {
     if (key === Symbol.iterator) return this.#list('values');
-    // `list.concat(payload)` asks whether to spread the payload. Treat the payload as a list: if the machine expects a
-    // single item, a list of one item gives the same result.
+    // `list.concat(payload)` asks whether to spread the payload. Treat the payload as a list: if
+    // the machine expects a single item, a list of one item gives the same result.
     if (key === Symbol.isConcatSpreadable && this.#kind !== 'record') {
       return this.#list('length') === 1;
     }
@@ -531,8 +579,9 @@ export class Payload {
 }
 
 /**
- * The suffix of the field that holds the result of a payload's method, as in `accepts ()`. The space distinguishes this
- * from a field such as `isOnline()`, which says what a call into the application returns.
+ * The suffix of the field that holds the result of a payload's method, as in `accepts ()`. The
+ * space distinguishes this from a field such as `isOnline()`, which says what a call into the
+ * application returns.
  */
 const calledSuffix = ' ()';
 
@@ -542,21 +591,22 @@ function memberOf(field: string, example: unknown): object {
 }
 
 /**
- * JSON has no functions, so an example has an object with only this key in place of a function. Its value is the
- * function's result: `{ "accepts": { "()": true } }`.
+ * JSON has no functions, so an example has an object with only this key in place of a function. Its
+ * value is the function's result: `{ "accepts": { "()": true } }`.
  */
 const resultKey = '()';
 
 const functions = new Map<string, () => unknown>();
 
 /**
- * A copy of an example from an `--events` file, with a function in place of each object of the form `{ "()": result }`.
+ * A copy of an example from an `--events` file, with a function in place of each object of the form
+ * `{ "()": result }`.
  */
 export function withFunctions<Value>(example: Value): Value {
   if (!isPlain(example)) return example;
   if (!Object.hasOwn(example, resultKey)) return withParts(example, withFunctions) as Value;
-  // Equal examples must give the same function with the same text, because states are compared by the texts of their
-  // functions.
+  // Equal examples must give the same function with the same text, because states are compared by
+  // the texts of their functions.
   const text = JSON.stringify(example);
   const result = withFunctions(example[resultKey]);
   const made =
@@ -574,8 +624,8 @@ interface Literals {
 }
 
 /**
- * Finds values of payloads that matter to a guard: those that change what it returns, or let it read more of a payload.
- * The values come from the code of the guard and from what it is given.
+ * Finds values of payloads that matter to a guard: those that change what it returns, or let it
+ * read more of a payload. The values come from the code of the guard and from what it is given.
  *
  * @param given - The context and the parameters of the guard.
  * @param evaluate - Evaluates the guard with these.
@@ -602,7 +652,8 @@ export function tryValues(
   const searched = searchedBy(() => known.add(describe()));
   const inContext = given.flatMap((one) => valuesIn(one));
   const literals = literalsIn(guard, inContext, searched);
-  // The loop also visits the payloads that it adds, which the guard only reads with some candidate value.
+  // The loop also visits the payloads that it adds, which the guard only reads with some candidate
+  // value.
   const open = new Set([...read, ...inContext.flatMap((value) => payloadOf(value) ?? [])]);
   let depends = read.size > 0;
   for (const payload of open) {
@@ -615,8 +666,8 @@ export function tryValues(
 }
 
 /**
- * The candidate values for a guard's payloads: the strings and numbers in its code and in the collections that it
- * searches, and the values in its context.
+ * The candidate values for a guard's payloads: the strings and numbers in its code and in the
+ * collections that it searches, and the values in its context.
  */
 function literalsIn(
   guard: object,
@@ -631,7 +682,10 @@ function literalsIn(
   };
 }
 
-/** The value of a number literal, or the numbers in a regular expression, such as the length in `/^\d{6}$/`. */
+/**
+ * The value of a number literal, or the numbers in a regular expression, such as the length in
+ * `/^\d{6}$/`.
+ */
 function numbersIn(node: SyntaxNode): readonly number[] {
   if (node.type !== 'Literal') return [];
   if (typeof node.value === 'number') return [node.value];
@@ -639,8 +693,8 @@ function numbersIn(node: SyntaxNode): readonly number[] {
 }
 
 /**
- * The lengths to try for a payload that is a list: 2, and each number in a guard's code and that number plus 1. For
- * `items.length > 3`, these are 2, 3 and 4.
+ * The lengths to try for a payload that is a list: 2, and each number in a guard's code and that
+ * number plus 1. For `items.length > 3`, these are 2, 3 and 4.
  */
 function lengthsIn(numbers: readonly number[]): readonly number[] {
   const lengths = [2, ...numbers.flatMap((number) => [number, number + 1])];
@@ -651,8 +705,8 @@ function lengthsIn(numbers: readonly number[]): readonly number[] {
 const listMax = 12;
 
 /**
- * A variant of an example that differs from it: for the index 1, `{ name: 'name' }` becomes `{ name: 'name2' }`, and
- * numbers grow by 1.
+ * A variant of an example that differs from it: for the index 1, `{ name: 'name' }` becomes
+ * `{ name: 'name2' }`, and numbers grow by 1.
  */
 export function numbered(example: unknown, index: number, depth = 1): unknown {
   if (typeof example === 'string') return `${example}${index + 1}`;
@@ -663,7 +717,10 @@ export function numbered(example: unknown, index: number, depth = 1): unknown {
   );
 }
 
-/** The leaf values in a context, including the proxies for unknown payloads, without the objects that contain them. */
+/**
+ * The leaf values in a context, including the proxies for unknown payloads, without the objects
+ * that contain them.
+ */
 function valuesIn(value: unknown, depth = 3): readonly unknown[] {
   if (payloadOf(value) !== undefined || !isPlain(value)) return (value ?? '') === '' ? [] : [value];
   return depth === 0 ? [] : Object.values(value).flatMap((part) => valuesIn(part, depth - 1));

@@ -9,7 +9,10 @@ import { selfOf } from '../../engine/statechart/sandbox.ts';
 import { actionTypes, errorTexts, placesIn, startType } from '../../engine/xstate.ts';
 import { type TrialGuards, shapeOf, type ProbedContext } from './trial-guards.ts';
 
-/** A trial run continues from the same set of active states this many times, even if the context has nothing new. */
+/**
+ * A trial run continues from the same set of active states this many times, even if the context has
+ * nothing new.
+ */
 const visitsMax = 4;
 
 /** The settings of a trial run: which events it sends to the machine, and when it ends. */
@@ -22,14 +25,21 @@ interface ProbeContext {
 
 /** What one trial run of a machine has shown about its payloads and its context. */
 export interface ProbeResult {
-  /** For each field of the context, its initial number of items plus the most that one step has added. */
+  /**
+   * For each field of the context, its initial number of items plus the most that one step has
+   * added.
+   */
   readonly sizes: ReadonlyMap<string, number>;
   /** Whether a step has failed because it read a field of `undefined`. */
   readonly missesValue: boolean;
-  /** Whether an error has revealed something new about a payload, such as a method. The run is then worth repeating. */
+  /**
+   * Whether an error has revealed something new about a payload, such as a method. The run is then
+   * worth repeating.
+   */
   readonly hasLearned: boolean;
   /**
-   * The number of items at which a field of the context stops growing. Undefined if it keeps growing, or never grows.
+   * The number of items at which a field of the context stops growing. Undefined if it keeps
+   * growing, or never grows.
    */
   readonly boundOf: (part: string) => number | undefined;
   /** The types of the events whose payloads the machine adds to a list in its context. */
@@ -37,15 +47,16 @@ export interface ProbeResult {
   /** How many different sets of active states the run has reached. */
   readonly reached: number;
   /**
-   * Whether the machine copies all fields of its input when it starts, as in `context: ({ input }) => ({ ...input })`.
+   * Whether the machine copies all fields of its input when it starts, as in
+   * `context: ({ input }) => ({ ...input })`.
    */
   readonly copiesInput: boolean;
 }
 
 /**
- * Makes a trial run, to find out what payloads a machine expects: sends all events in each set of active states that
- * the machine reaches. It does so again whenever a field of the context looks new there (see `shapeOf`), because a
- * guard may wait for the third attempt, or for an address.
+ * Makes a trial run, to find out what payloads a machine expects: sends all events in each set of
+ * active states that the machine reaches. It does so again whenever a field of the context looks
+ * new there (see `shapeOf`), because a guard may wait for the third attempt, or for an address.
  */
 export function runProbe(
   { chart: machine, policy }: ChartRun,
@@ -56,8 +67,8 @@ export function runProbe(
   const self = selfOf(machine, machine.id, { policy, parent: outsideActor('parent') });
   const visits = new Map<string, number>();
   /**
-   * What the trial run has seen: each key combines the active states, a field of the context, and a rough summary of
-   * that field's value.
+   * What the trial run has seen: each key combines the active states, a field of the context, and a
+   * rough summary of that field's value.
    */
   const known = new Set<string>();
   const open: AnyMachineSnapshot[] = [];
@@ -115,15 +126,15 @@ export function runProbe(
     const isNovel = novel.some((one) => !known.has(one));
     novel.forEach((one) => known.add(one));
     if (isNovel || visited < visitsMax) open.push(snapshot);
-    // A guard may compare two fields, so a context is also explored if only the combination of its values is new. There
-    // can be many such contexts, so they come last.
+    // A guard may compare two fields, so a context is also explored if only the combination of its
+    // values is new. There can be many such contexts, so they come last.
     const combined = `${text} ${parts.map(([, value]) => shapeOf(value)).join()}`;
     if (!known.has(combined) && !isNovel && visited >= visitsMax) later.push(snapshot);
     known.add(combined);
   };
   const noteEffect = ({ type, params }: Executable): void => {
-    // Of XState's actions, only `stopChild` has its argument directly as `params`. So if `params` is an unknown
-    // payload, that payload is taken to be the id of the actor to stop.
+    // Of XState's actions, only `stopChild` has its argument directly as `params`. So if `params`
+    // is an unknown payload, that payload is taken to be the id of the actor to stop.
     const stopped = payloadOf(params);
     if (stopped !== undefined) return stopped.useAs('text');
     const { to, delay } = (params ?? {}) as Readonly<Record<'to' | 'delay', unknown>>;
@@ -136,8 +147,8 @@ export function runProbe(
   const copiesInput = spreadNow.some((one) => one === payloadOf(input));
   for (const snapshot of open) {
     for (const event of eventsFor(activeNodes(snapshot))) {
-      // The event is first sent with the real results of the guards. Then each guard that reads a payload is forced to
-      // be the only true one.
+      // The event is first sent with the real results of the guards. Then each guard that reads a
+      // payload is forced to be the only true one.
       for (let chosen = 0; chosen <= guards.count; chosen += 1) {
         if (isOver(steps)) break;
         guards.choose(chosen);
@@ -169,8 +180,9 @@ export function runProbe(
 }
 
 /**
- * Learns from the error of a step. After "x is not a function", unknown payloads get the method `x`. After a failed
- * `assertEvent`, the payload gets the expected type. Returns whether the trial run should be repeated.
+ * Learns from the error of a step. After "x is not a function", unknown payloads get the method
+ * `x`. After a failed `assertEvent`, the payload gets the expected type. Returns whether the trial
+ * run should be repeated.
  */
 function learnFrom({ message }: Error): boolean {
   const method = /([\w$]+) is not a function/.exec(message)?.[1];
@@ -201,8 +213,8 @@ function boundOf(
   const first = sizeIn(start);
   let size = first;
   let steps = 0;
-  // Holds one snapshot for each set of active states, all with the largest size of the field so far. The loop refills
-  // the map whenever that size grows.
+  // Holds one snapshot for each set of active states, all with the largest size of the field so
+  // far. The loop refills the map whenever that size grows.
   const open = new Map([[stateText(start.value), start]]);
   for (const snapshot of open.values()) {
     for (const next of successorsOf(snapshot)) {
@@ -221,8 +233,8 @@ function boundOf(
 }
 
 /**
- * Finds the object in the context into which the last step has spread a payload, as in `{ ...form, ...event.changes }`,
- * and gives the payload that object's fields.
+ * Finds the object in the context into which the last step has spread a payload, as in
+ * `{ ...form, ...event.changes }`, and gives the payload that object's fields.
  */
 function noteCopies(context: ProbedContext, before: ProbedContext | undefined): void {
   const [copied] = spreadNow;
@@ -231,14 +243,14 @@ function noteCopies(context: ProbedContext, before: ProbedContext | undefined): 
     .filter((part) => context[part] !== before[part])
     .map((part) => before[part])
     .find((value) => typeof value === 'object' && value !== null && !Array.isArray(value));
-  // If no object in the context has changed, the payload may have been spread into the context itself: `assign(({
-  // event: { type, ...changes } }) => changes)`.
+  // If no object in the context has changed, the payload may have been spread into the context
+  // itself: `assign(({ event: { type, ...changes } }) => changes)`.
   if (context !== before) copied.copyFields(record ?? before);
 }
 
 /**
- * The most indices that are tried for a payload that selects a cell of a list. Five allow three in a row in
- * tic-tac-toe, and keep the check quick.
+ * The most indices that are tried for a payload that selects a cell of a list. Five allow three in
+ * a row in tic-tac-toe, and keep the check quick.
  */
 const positionsMax = 5;
 
@@ -256,8 +268,8 @@ function isLonger(value: unknown, before: unknown): boolean {
 }
 
 /**
- * The number of nested items in a field of a context. The contents of actors and of unknown payloads don't count. A
- * cycle is only cut off here, and reported as an error later.
+ * The number of nested items in a field of a context. The contents of actors and of unknown
+ * payloads don't count. A cycle is only cut off here, and reported as an error later.
  */
 function sizeOf(value: unknown, around: readonly unknown[] = []): number {
   const isData = typeof value === 'object' && value !== null && payloadOf(value) === undefined;
@@ -268,14 +280,16 @@ function sizeOf(value: unknown, around: readonly unknown[] = []): number {
 
 /**
  * Finds the object in the context in which a payload was used as a key, as in
- * `{ ...form, [event.field]: event.value }`. That object's keys become the payload's possible values.
+ * `{ ...form, [event.field]: event.value }`. That object's keys become the payload's possible
+ * values.
  */
 function noteSelection(value: unknown, depth: number): void {
   const key = keysRead.at(-1);
   if (key === undefined || depth === 0 || typeof value !== 'object' || value === null) return;
   if (payloadOf(value) !== undefined || isActor(value)) return;
   if (Array.isArray(value)) {
-    // A list of primitives may be the board of a game, so the payload gets the indices of its cells.
+    // A list of primitives may be the board of a game, so the payload gets the indices of its
+    // cells.
     const isBoard = value.length > 1 && value.every((cell) => typeof cell !== 'object' || !cell);
     if (isBoard) key.choose([...value.keys()].slice(0, positionsMax));
     return;

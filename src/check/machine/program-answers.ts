@@ -8,27 +8,28 @@ import type { GuardCall } from '../../protocol/policy.ts';
 type Fields = Readonly<Record<string, unknown>>;
 
 /**
- * Looks up in an event what a call into the application returns during this step. Undefined if the event doesn't say.
+ * Looks up in an event what a call into the application returns during this step. Undefined if the
+ * event doesn't say.
  *
  * @param name - The name of the call, such as `isOnline()`: see {@link isAnswer}.
  */
 export type Ask = (event: Fields, name: string, choices: readonly unknown[]) => unknown;
 
 /**
- * Whether a field of an event isn't part of its payload, but what a call in the program returns while the machine
- * handles the event: `{ type: 'send', 'isOnline()': true }`.
+ * Whether a field of an event isn't part of its payload, but what a call in the program returns
+ * while the machine handles the event: `{ type: 'send', 'isOnline()': true }`.
  */
 export function isAnswer(field: string): boolean {
   return field.endsWith(')');
 }
 
 /**
- * Looks up in an event what a call into the application, such as `isOnline()`, should return while the machine handles
- * that event. The result is in the event's field `isOnline()` or `isOnline`.
+ * Looks up in an event what a call into the application, such as `isOnline()`, should return while
+ * the machine handles that event. The result is in the event's field `isOnline()` or `isOnline`.
  */
 export const answerIn: Ask = (event, name) => {
-  // The events of actors can't have extra fields. So a field such as `isOnline()`, which gives the result of a call,
-  // may also be in the event's `output`, `error` or `input`.
+  // The events of actors can't have extra fields. So a field such as `isOnline()`, which gives the
+  // result of a call, may also be in the event's `output`, `error` or `input`.
   const holders = [event, event.output, event.error, event.input];
   const names = [name, name.replace(/\(\)$/, '')];
   for (const holder of holders.filter(isObject)) {
@@ -39,9 +40,10 @@ export const answerIn: Ask = (event, name) => {
 };
 
 /**
- * Evaluates a guard. In a machine that is checked alone, a guard without parameters, such as `() => isOnline()`,
- * depends on the application, so it may be true or false. And a guard that reads the clock may run at any time. An
- * extra field of the event supplies that result or that time.
+ * Evaluates a guard. In a machine that is checked alone, a guard without parameters, such as
+ * `() => isOnline()`, depends on the application, so it may be true or false. And a guard that
+ * reads the clock may run at any time. An extra field of the event supplies that result or that
+ * time.
  */
 export function guardResultOf({ guard, name, given }: GuardCall, ask = answerIn): unknown {
   if (!clocksStandStill()) return guard(...given);
@@ -62,8 +64,8 @@ export function guardResultOf({ guard, name, given }: GuardCall, ask = answerIn)
 }
 
 /**
- * Whether a guard depends on the application: it takes no parameters and isn't a constant. That includes a guard whose
- * code can't be parsed.
+ * Whether a guard depends on the application: it takes no parameters and isn't a constant. That
+ * includes a guard whose code can't be parsed.
  */
 const asksProgram = memoize((guard: GuardCall['guard']): boolean => {
   if (guard.length > 0) return false;

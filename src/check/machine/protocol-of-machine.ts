@@ -23,12 +23,13 @@ import { nodesOf } from '../../engine/statechart/chart.ts';
 import { stepperOf } from '../../engine/statechart/chart-stepper.ts';
 
 /**
- * Makes a protocol of a single machine, so that everything that takes a protocol takes the machine as it is. One
- * process runs it and receives each of its own event types at any moment.
+ * Makes a protocol of a single machine, so that everything that takes a protocol takes the machine
+ * as it is. One process runs it and receives each of its own event types at any moment.
  *
- * If the machine reads payloads that `notes` doesn't declare, examples are generated. `protocol.machine.assumed` lists
- * them. `Date.now()` and `Math.random()` return constants. Actions, delays and actors that the machine names but
- * doesn't implement are replaced: see `implementMissing`.
+ * If the machine reads payloads that `notes` doesn't declare, examples are generated.
+ * `protocol.machine.assumed` lists them. `Date.now()` and `Math.random()` return constants.
+ * Actions, delays and actors that the machine names but doesn't implement are replaced: see
+ * `implementMissing`.
  *
  * @param chart - A machine made by XState's `createMachine`.
  * @throws FaultlineError `FL106` for an event that the machine handles in none of its states.
@@ -50,15 +51,16 @@ export function protocolOfMachine(chart: AnyStateMachine, notes: MachineNotes = 
 }
 
 /**
- * How a machine was obtained: the generated arguments of its factory, and the transitions that it may have lost as
- * JSON.
+ * How a machine was obtained: the generated arguments of its factory, and the transitions that it
+ * may have lost as JSON.
  */
 type Origin = Pick<SingleMachine, 'madeWith' | 'lacks'>;
 
 /**
  * Generates the payloads that a machine reads, and declares its protocol.
  *
- * @param read - The outside sources, such as `Date.now()`, that the machine is already known to read.
+ * @param read - The outside sources, such as `Date.now()`, that the machine is already known to
+ *   read.
  */
 function probeMachine(
   chart: AnyStateMachine,
@@ -76,8 +78,8 @@ function probeMachine(
 }
 
 /**
- * Declares the machine of a protocol again, with more possible results of its actors. Its payloads aren't generated a
- * second time, which can take seconds.
+ * Declares the machine of a protocol again, with more possible results of its actors. Its payloads
+ * aren't generated a second time, which can take seconds.
  *
  * @param answers - The further results, in objects whose keys are the names of the actors.
  */
@@ -94,14 +96,18 @@ export function protocolAssuming(
   return declareMachine(chart, withRoutes(chart, notes), { ...assumed, actors }, probed);
 }
 
-/** Declares the machine of a protocol again, with generated payloads that fit the machine's TypeScript types. */
+/**
+ * Declares the machine of a protocol again, with generated payloads that fit the machine's
+ * TypeScript types.
+ */
 export function protocolWithTypes(
   { chart, assumed, ...probed }: SingleMachine,
   notes: MachineNotes,
 ): Protocol {
   const hasChildEvents = Object.values(assumed.actors ?? {}).some(({ receives }) => receives);
-  // If event types were made up for wildcard transitions, or the machine's children get events, generate the payloads
-  // again: the TypeScript types may name further events, whose payloads no trial run has seen.
+  // If event types were made up for wildcard transitions, or the machine's children get events,
+  // generate the payloads again: the TypeScript types may name further events, whose payloads no
+  // trial run has seen.
   if (probed.guessedTypes.length > 0 || hasChildEvents)
     return probeMachine(chart, notes, probed, probed.trial.fixedSources);
   return declareMachine(chart, withRoutes(chart, notes), fitExamples(assumed, notes), probed);
@@ -112,8 +118,8 @@ function declaredEventTypes({ types }: MachineNotes): readonly string[] {
 }
 
 /**
- * For each state that has a `route`, adds the event that navigates to that state to the events that the machine
- * receives.
+ * For each state that has a `route`, adds the event that navigates to that state to the events that
+ * the machine receives.
  */
 function withRoutes(chart: AnyStateMachine, notes: MachineNotes): MachineNotes {
   const routes = nodesOf(chart).flatMap(({ config }) => {
@@ -124,17 +130,19 @@ function withRoutes(chart: AnyStateMachine, notes: MachineNotes): MachineNotes {
 }
 
 /**
- * How many items a field of the context may gain before the check stops exploring its further growth. Nested items
- * count, too.
+ * How many items a field of the context may gain before the check stops exploring its further
+ * growth. Nested items count, too.
  */
 const itemsToGrow = 16;
 
 type Context = Readonly<Record<string, unknown>>;
 
 /**
- * Declares a protocol with one process, which runs a machine and receives each of its own event types at any moment.
+ * Declares a protocol with one process, which runs a machine and receives each of its own event
+ * types at any moment.
  *
- * @param assumed - The generated examples of data that the machine reads, and that the user hasn't declared.
+ * @param assumed - The generated examples of data that the machine reads, and that the user hasn't
+ *   declared.
  * @throws FaultlineError `FL106` for an event that the machine handles in none of its states.
  */
 function declareMachine(
@@ -155,8 +163,8 @@ function declareMachine(
   const actors = Object.fromEntries(
     Object.entries({ ...assumed.actors, ...notes.actors }).map(([key, declared]) => {
       const answers = { ...assumed.actors?.[key], ...declared };
-      // If the user declares one event for a child machine, the events that were generated for the child's wildcard
-      // transitions must still be sent.
+      // If the user declares one event for a child machine, the events that were generated for the
+      // child's wildcard transitions must still be sent.
       const { receives = [] } = answers;
       const missing = new Set(assumed.actors?.[key]?.receives?.map(({ type }) => type));
       for (const { type } of receives) missing.delete(type);
@@ -215,8 +223,8 @@ function declareMachine(
 }
 
 /**
- * The number of items in each field of the machine's initial context. The trial runs can count fewer: they don't run
- * the machine's actors, and fail to start a machine that needs them.
+ * The number of items in each field of the machine's initial context. The trial runs can count
+ * fewer: they don't run the machine's actors, and fail to start a machine that needs them.
  */
 function initialSizes(
   machine: AnyStateMachine,
@@ -230,7 +238,8 @@ function initialSizes(
     const parts = Object.entries((snapshot.context ?? {}) as Context);
     return new Map(parts.map(([part, value]) => [part, itemsIn(value)]));
   } catch {
-    // The machine has failed to start. Ignore the error here: the check starts the machine, too, and reports it.
+    // The machine has failed to start. Ignore the error here: the check starts the machine, too,
+    // and reports it.
     return new Map();
   }
 }

@@ -11,7 +11,9 @@ import { isNamed, placesIn } from '../../engine/xstate.ts';
 export interface RestoreLoss {
   /** What differs: `after 1000`, `history of form`, `context.openedAt`, or the name of an actor. */
   readonly what: string;
-  /** What happens to that part when the machine is restored, such as "JSON turns a Date into text". */
+  /**
+   * What happens to that part when the machine is restored, such as "JSON turns a Date into text".
+   */
   readonly why: string;
 }
 
@@ -19,7 +21,8 @@ export interface RestoreLoss {
  * What a machine loses when a program stores its state and continues later, as after a page reload:
  * `createActor(machine, { snapshot: JSON.parse(JSON.stringify(actor.getPersistedSnapshot())) })`.
  *
- * Empty if the restored machine goes on as before. Its actors start again, though: see {@link restartedActors}.
+ * Empty if the restored machine goes on as before. Its actors start again, though: see
+ * {@link restartedActors}.
  */
 export function lostByRestoring(state: LocalState): readonly RestoreLoss[] {
   const { snapshot, timers, actors } = state;
@@ -60,7 +63,10 @@ function runningActors([, ...others]: readonly RestingActor[]): readonly Resting
   return others.filter(({ isRunning }) => isRunning);
 }
 
-/** Persists and restores a snapshot with XState, and lists the active states and the history that don't survive. */
+/**
+ * Persists and restores a snapshot with XState, and lists the active states and the history that
+ * don't survive.
+ */
 function lostPlaces(snapshot: AnyMachineSnapshot): readonly RestoreLoss[] {
   const { machine } = snapshot;
   const stored = machine.getPersistedSnapshot({ ...snapshot, context: {} });
@@ -87,8 +93,9 @@ function lostPlaces(snapshot: AnyMachineSnapshot): readonly RestoreLoss[] {
 }
 
 /**
- * Describes how a round trip through JSON changes a bigint, a number that isn't finite, a Date, a Set or a Map in a
- * value. Undefined if the value has none. Other losses, as of functions or of `undefined`, aren't reported.
+ * Describes how a round trip through JSON changes a bigint, a number that isn't finite, a Date, a
+ * Set or a Map in a value. Undefined if the value has none. Other losses, as of functions or of
+ * `undefined`, aren't reported.
  */
 function changedByJson(value: unknown): string | undefined {
   if (typeof value === 'bigint') return "JSON can't store a bigint";

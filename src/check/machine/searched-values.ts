@@ -11,8 +11,8 @@ const searches: readonly (readonly [prototype: object, names: readonly string[]]
 const valuesMax = 50;
 
 /**
- * Calls a function, and lists the texts and numbers among which it looks for something: `roles.find(({ id }) => id ===
- * event.role)`, `codes.has(event.code)`.
+ * Calls a function, and lists the texts and numbers among which it looks for something:
+ * `roles.find(({ id }) => id === event.role)`, `codes.has(event.code)`.
  *
  * @param onKey - Gets each key that the function looks up with `Map.get`.
  */

@@ -4,23 +4,23 @@ import { clocksStandStill, refusal } from '../../protocol/without-clock.ts';
 const standIns = new WeakSet<object>();
 
 /**
- * The properties that XState and Faultline read from any function in a machine. A stub for a value that could not be
- * loaded must answer these reads normally.
+ * The properties that XState and Faultline read from any function in a machine. A stub for a value
+ * that could not be loaded must answer these reads normally.
  */
 const askedOfFunctions: ReadonlySet<string | symbol> = new Set(['name', 'length']);
 
 /**
- * The methods of a logger. A step may call them on the stub for a value that could not be loaded, because the step's
- * result doesn't depend on what it logs.
+ * The methods of a logger. A step may call them on the stub for a value that could not be loaded,
+ * because the step's result doesn't depend on what it logs.
  */
 const logMethods: ReadonlySet<string | symbol> = new Set(['debug', 'error', 'info', 'log', 'warn']);
 
 /**
  * Makes a stub for a value that could not be loaded, such as the client of a database.
  *
- * While the user's file loads, the stub's fields and results are stubs too. But converting it to a string or listing
- * its keys throws, because the structure of a machine must not come from a stub. Later the stub is a function that does
- * nothing, and a step that uses it is not explored.
+ * While the user's file loads, the stub's fields and results are stubs too. But converting it to a
+ * string or listing its keys throws, because the structure of a machine must not come from a stub.
+ * Later the stub is a function that does nothing, and a step that uses it is not explored.
  *
  * @param name - The name of the variable that the stub replaces.
  */
@@ -33,8 +33,8 @@ export function standIn(name: string, isLoading: () => boolean): object {
     if (isLoading()) return whileLoading();
     return clocksStandStill() ? refuse() : later;
   };
-  // The target of the stub's proxy is a bound function. It can be called with `new`, but has no `prototype` property,
-  // which JavaScript would force the proxy to list among its keys.
+  // The target of the stub's proxy is a bound function. It can be called with `new`, but has no
+  // `prototype` property, which JavaScript would force the proxy to list among its keys.
   const idle = Object.defineProperty(function () {}.bind(undefined), 'name', { value: name });
   const self = (): object => value;
   const value: object = new Proxy(idle, {
@@ -57,8 +57,8 @@ export function standIn(name: string, isLoading: () => boolean): object {
 }
 
 /**
- * Whether a machine contains a stub for something that could not be loaded, such as an action whose real version may
- * change the context.
+ * Whether a machine contains a stub for something that could not be loaded, such as an action whose
+ * real version may change the context.
  */
 export function hasStandIn({ config, implementations }: AnyStateMachine): boolean {
   const parts = new Set<unknown>([config, implementations.actions, implementations.guards]);

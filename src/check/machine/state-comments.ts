@@ -1,4 +1,7 @@
-/** Finds the comments above the states of a running chart in the charts that were read from its source files. */
+/**
+ * Finds the comments above the states of a running chart in the charts that were read from its
+ * source files.
+ */
 import { unnamed } from '../../engine/statechart/chart.ts';
 import type { ChartOutline } from '../../engine/statechart/chart-outline.ts';
 
@@ -7,8 +10,8 @@ export interface CommentedChart {
   /** The chart's id, or XState's default if it has none. Undefined if the id is computed. */
   readonly id: string | undefined;
   /**
-   * Whether some of the chart's states are computed, or are in another file. The chart can then only be recognized by
-   * its id.
+   * Whether some of the chart's states are computed, or are in another file. The chart can then
+   * only be recognized by its id.
    */
   readonly isOpaque: boolean;
   /** For each state, by its path: the comment above it, or an empty text. */
@@ -16,10 +19,11 @@ export interface CommentedChart {
 }
 
 /**
- * The source comments on the states of a running chart, by their paths. `written` has the charts found in the source
- * files. Of those with the same id and no unknown states, the one with the most states is used, so a chart that
- * `alterChart` has extended keeps its comments. Without a matching id, the states must be exactly the same. If two
- * charts match equally well, a comment on which they disagree is left out.
+ * The source comments on the states of a running chart, by their paths. `written` has the charts
+ * found in the source files. Of those with the same id and no unknown states, the one with the most
+ * states is used, so a chart that `alterChart` has extended keeps its comments. Without a matching
+ * id, the states must be exactly the same. If two charts match equally well, a comment on which
+ * they disagree is left out.
  */
 export function stateComments(
   { id, states }: ChartOutline,
@@ -47,7 +51,8 @@ export function stateComments(
 }
 
 /**
- * A copy of the data for drawing a chart, in which each state without a `description` has its source comment instead.
+ * A copy of the data for drawing a chart, in which each state without a `description` has its
+ * source comment instead.
  */
 export function withStateComments(
   outline: ChartOutline,

@@ -3,8 +3,8 @@ import { collectionWith, withParts } from '../../protocol/values/copies.ts';
 import { isCollection, membersOf } from '../../protocol/values/object-kinds.ts';
 
 /**
- * Replaces the values that a machine generates anew each time, such as ids from a counter in its module, by constants.
- * It finds them by comparing two results of the same step.
+ * Replaces the values that a machine generates anew each time, such as ids from a counter in its
+ * module, by constants. It finds them by comparing two results of the same step.
  *
  * @param other - The result of the same step, computed a second time.
  * @param name - What replaces a string that differs in more than its digits.
@@ -32,8 +32,8 @@ export function steadyValue(one: unknown, other: unknown, name = 'value'): unkno
 type Fields = Readonly<Record<string, unknown>>;
 
 /**
- * A copy of the object `one` in which each key that differs from those of `other`, such as a generated id, is replaced
- * by a constant.
+ * A copy of the object `one` in which each key that differs from those of `other`, such as a
+ * generated id, is replaced by a constant.
  */
 function withSteadyKeys(one: Fields, other: Fields): Fields {
   const newIn = (record: Fields, known: Fields) =>

@@ -33,13 +33,13 @@ export function isActive({ id }: AnyStateNode, snapshot: AnyMachineSnapshot): bo
 /** The effect of a chart's structure on a transition, regardless of guards. */
 export interface TransitionStructure {
   /**
-   * Whether the transition has no target and no actions, so that it only blocks a parent's transition:
-   * `{ cancel: {} }`.
+   * Whether the transition has no target and no actions, so that it only blocks a parent's
+   * transition: `{ cancel: {} }`.
    */
   readonly isForbidding: boolean;
   /**
-   * Whether XState never gets to the transition, because its source is left at once, or an earlier alternative for the
-   * event has no guard.
+   * Whether XState never gets to the transition, because its source is left at once, or an earlier
+   * alternative for the event has no guard.
    */
   readonly isShadowed: boolean;
 }
@@ -88,9 +88,11 @@ export function lacksTransitions(chart: AnyStateMachine): boolean {
 }
 
 /**
- * Whether a step can enter a cycle of `always` transitions without guards, which no payload can end.
+ * Whether a step can enter a cycle of `always` transitions without guards, which no payload can
+ * end.
  *
- * @param type - The type of the step's event. If undefined, any transition of the active states counts.
+ * @param type - The type of the step's event. If undefined, any transition of the active states
+ *   counts.
  */
 export function leadsToUnguardedCycle(snapshot: AnyMachineSnapshot, type?: string): boolean {
   const taken = placesIn(snapshot).active.flatMap(({ transitions }) =>
@@ -117,7 +119,10 @@ export function leadsToUnguardedCycle(snapshot: AnyMachineSnapshot, type?: strin
   });
 }
 
-/** The `always` transitions of a state and of those around it, in the order in which XState tries them. */
+/**
+ * The `always` transitions of a state and of those around it, in the order in which XState tries
+ * them.
+ */
 function alwaysAround({ always = [], parent }: AnyStateNode): NonNullable<AnyStateNode['always']> {
   return parent === undefined ? always : [...always, ...alwaysAround(parent)];
 }
@@ -130,7 +135,8 @@ function firstLeaf(node: AnyStateNode): AnyStateNode {
 
 /** The states that the chart's transitions can reach if all guards are ignored. */
 export function enterableStates(chart: AnyStateMachine): ReadonlySet<AnyStateNode> {
-  // `entered` is a worklist that grows during the loop. Recursion would be as deep as the longest path.
+  // `entered` is a worklist that grows during the loop. Recursion would be as deep as the longest
+  // path.
   const entered = new Set([chart.root as AnyStateNode]);
   const active = new Set<AnyStateNode>();
   const enter = (node: AnyStateNode) => entered.add(node);
@@ -203,8 +209,8 @@ export interface UnhandledFailure {
 }
 
 /**
- * The invoked promises and observables without `onError`. If one fails, XState stops the machine. Other actors are left
- * out: they only fail if they throw an error themselves.
+ * The invoked promises and observables without `onError`. If one fails, XState stops the machine.
+ * Other actors are left out: they only fail if they throw an error themselves.
  */
 export function unhandledFailures(chart: AnyStateMachine): readonly UnhandledFailure[] {
   return nodesOf(chart).flatMap((state) =>
@@ -220,7 +226,10 @@ export function unhandledFailures(chart: AnyStateMachine): readonly UnhandledFai
   );
 }
 
-/** Whether a chart has a wildcard transition with a guard. Such a guard may test the type of the event. */
+/**
+ * Whether a chart has a wildcard transition with a guard. Such a guard may test the type of the
+ * event.
+ */
 export function hasGuardedWildcard(chart: AnyStateMachine): boolean {
   return nodesOf(chart).some(({ transitions }) =>
     [...transitions].some(
@@ -229,18 +238,22 @@ export function hasGuardedWildcard(chart: AnyStateMachine): boolean {
   );
 }
 
-/** A transition into one region of a parallel state that also moves another region back to its initial state. */
+/**
+ * A transition into one region of a parallel state that also moves another region back to its
+ * initial state.
+ */
 interface SiblingReset {
   readonly type: string;
   /**
-   * The region of the parallel state that goes back to its initial state, because the transition has no target in it.
+   * The region of the parallel state that goes back to its initial state, because the transition
+   * has no target in it.
    */
   readonly region: AnyStateNode;
 }
 
 /**
- * The transitions that leave a parallel state and enter it again, although they name only some of its regions. XState
- * then moves the others back to their first states.
+ * The transitions that leave a parallel state and enter it again, although they name only some of
+ * its regions. XState then moves the others back to their first states.
  */
 export function siblingResets(chart: AnyStateMachine): readonly SiblingReset[] {
   const isInside = (node: AnyStateNode, region: AnyStateNode) =>
@@ -258,8 +271,8 @@ export function siblingResets(chart: AnyStateMachine): readonly SiblingReset[] {
     return [...parallel].flatMap((parent) => {
       const regions = Object.values(parent.states as Record<string, AnyStateNode>);
       const named = regions.filter((region) => target.some((node) => isInside(node, region)));
-      // A transition that starts and ends in the same region of a parallel state resets no other region. Nor is a
-      // region reset if it has its own transition for the event.
+      // A transition that starts and ends in the same region of a parallel state resets no other
+      // region. Nor is a region reset if it has its own transition for the event.
       if (named.some((region) => isInside(source, region))) return [];
       return regions
         .filter((region) => region.type === 'compound' && !named.includes(region))

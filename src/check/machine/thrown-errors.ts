@@ -23,10 +23,11 @@ import { fixedSourcesOf } from './machine-policy.ts';
 import { declaredCauseOf } from './declared-causes.ts';
 
 /**
- * The findings for the errors that guards and actions threw, one for each event and error message. If the check has
- * made up a payload on the path to an error, that payload may be the cause.
+ * The findings for the errors that guards and actions threw, one for each event and error message.
+ * If the check has made up a payload on the path to an error, that payload may be the cause.
  *
- * @param eventsToKey - Finds a path to the local state with a key. Undefined if that state wasn't visited.
+ * @param eventsToKey - Finds a path to the local state with a key. Undefined if that state wasn't
+ *   visited.
  */
 export function thrownErrors(
   stepped: SteppedMachine,
@@ -48,16 +49,16 @@ export function thrownErrors(
     return { failed, event, isCertain, isAssumed: !isCertain && (isMadeUp || event.isAssumed) };
   });
   let pathCount = 0;
-  // Only a limited number of errors are reported, because each needs a search for its path. Errors that don't depend on
-  // generated data come first, so that doubtful ones don't use up that limit.
+  // Only a limited number of errors are reported, because each needs a search for its path. Errors
+  // that don't depend on generated data come first, so that doubtful ones don't use up that limit.
   for (const { failed, event, isCertain, isAssumed } of failures.toSorted(
     (one, other) => Number(one.isAssumed) - Number(other.isAssumed),
   )) {
     const cause = causeOf(failed.error);
     const key = JSON.stringify([event.text, cause]);
     const known = found.get(key);
-    // An error that was first seen after a generated payload may also occur without one, in another state. The certain
-    // finding then replaces the doubtful one.
+    // An error that was first seen after a generated payload may also occur without one, in another
+    // state. The certain finding then replaces the doubtful one.
     if (known !== undefined && (isAssumed || known.kind !== 'mayThrow')) continue;
     const limit = isAssumed ? pathsMax : certainPathsFactor * pathsMax;
     const before = pathCount < limit ? eventsToKey(failed.state.key) : undefined;
@@ -87,17 +88,21 @@ export function thrownErrors(
 }
 
 /**
- * Only a limited number of errors are reported, because each needs a search for the path that leads to it. For errors
- * that don't depend on generated data, that limit is this many times higher.
+ * Only a limited number of errors are reported, because each needs a search for the path that leads
+ * to it. For errors that don't depend on generated data, that limit is this many times higher.
  */
 const certainPathsFactor = 5;
 
-/** Matches the messages of errors that come from misusing a variable, and that no payload can cause or prevent. */
+/**
+ * Matches the messages of errors that come from misusing a variable, and that no payload can cause
+ * or prevent.
+ */
 const misusedVariable =
   /^(?:[\w$]+ is not defined|Assignment to constant variable\.|Cannot access '[\w$]+' before initialization)$/;
 
 /**
- * Whether an error would occur with any payload: a misused variable, or a cycle of `always` transitions without guards.
+ * Whether an error would occur with any payload: a misused variable, or a cycle of `always`
+ * transitions without guards.
  */
 function isUnavoidable({ error, state, trigger }: ProcessTable['errors'][number]): boolean {
   if (error.code !== 'FL209') return misusedVariable.test(causeOf(error).detail);
@@ -106,9 +111,9 @@ function isUnavoidable({ error, state, trigger }: ProcessTable['errors'][number]
 }
 
 /**
- * Whether `assertEvent` has rejected an event whose type comes from XState or is written in the chart. `assertEvent`
- * compares only the type, so no payload would pass. Any other type may have been made up by the check, for a wildcard
- * or as part of a payload.
+ * Whether `assertEvent` has rejected an event whose type comes from XState or is written in the
+ * chart. `assertEvent` compares only the type, so no payload would pass. Any other type may have
+ * been made up by the check, for a wildcard or as part of a payload.
  */
 function assertsOtherEvent(error: FaultlineError, chart: AnyStateMachine): boolean {
   const json = errorTexts.assertedEvent.exec(causeOf(error).detail)?.[1];
@@ -117,8 +122,8 @@ function assertsOtherEvent(error: FaultlineError, chart: AnyStateMachine): boole
     const { type } = JSON.parse(json) as EventObject;
     return isOwnType(type) || namedEvents(chart).has(type);
   } catch {
-    // The error message has no readable event: the value given to `assertEvent` has no `type`, or the message only
-    // looks like that of `assertEvent`.
+    // The error message has no readable event: the value given to `assertEvent` has no `type`, or
+    // the message only looks like that of `assertEvent`.
     return false;
   }
 }
@@ -135,8 +140,8 @@ const namedEvents = memoize((chart: AnyStateMachine): ReadonlySet<string> => {
 });
 
 /**
- * Whether an error that follows generated payloads is probably real. An endless loop isn't if the machine reads a
- * source that the check holds constant, such as the clock.
+ * Whether an error that follows generated payloads is probably real. An endless loop isn't if the
+ * machine reads a source that the check holds constant, such as the clock.
  */
 function isProbable(error: FaultlineError, model: Model): boolean {
   if (error.code !== 'FL209') return isNull.test(causeOf(error).detail);
@@ -144,8 +149,8 @@ function isProbable(error: FaultlineError, model: Model): boolean {
 }
 
 /**
- * The advice on how to fix an error, worded for the author of a single machine, who declares the results of actors in
- * an `--events` file instead of a role.
+ * The advice on how to fix an error, worded for the author of a single machine, who declares the
+ * results of actors in an `--events` file instead of a role.
  */
 function fixOf(error: FaultlineError): Pick<MachineFinding, 'fix' | 'answers'> {
   const name = platformNameIn(error);
@@ -161,7 +166,10 @@ function fixOf(error: FaultlineError): Pick<MachineFinding, 'fix' | 'answers'> {
   return { answers, fix: `write ${notes} to events.json, and add --events events.json.` };
 }
 
-/** Matches error messages that mention `null`. A payload has null only if its type allows it, so they are probably real. */
+/**
+ * Matches error messages that mention `null`. A payload has null only if its type allows it, so
+ * they are probably real.
+ */
 const isNull = /\bnull\b/;
 
 /** A line of a stack trace, with the file and the line number. */
@@ -179,15 +187,15 @@ export function causeOf({ code, cause, problem }: FaultlineError): {
     return { detail: typeof cause === 'string' ? cause : message };
   }
   const message = cause.message.trim().replaceAll(/\s+/g, ' ');
-  // If a guard throws, XState throws a new error whose stack trace doesn't lead to the guard. So take the guard's name
-  // and the original message from the new error's message.
+  // If a guard throws, XState throws a new error whose stack trace doesn't lead to the guard. So
+  // take the guard's name and the original message from the new error's message.
   const [, guard, inside] = guardError.exec(message) ?? [];
   if (inside !== undefined) {
     return { detail: inside, place: guard === undefined ? 'a guard' : `guard ${guard}` };
   }
   const lines = (cause.stack ?? '').split('\n').filter((line) => stackLine.test(line));
-  // Look for the author's line only above XState's first line in the stack trace. If XState itself has thrown, as for
-  // an unknown receiver, there is no such line.
+  // Look for the author's line only above XState's first line in the stack trace. If XState itself
+  // has thrown, as for an unknown receiver, there is no such line.
   const outside = lines.findIndex((line) =>
     /[\\/](?:node_modules[\\/]xstate|xstate-oldest)[\\/]/.test(line),
   );
@@ -201,7 +209,9 @@ export function causeOf({ code, cause, problem }: FaultlineError): {
 const guardError =
   /^Unable to evaluate guard (?:'(.+?)' )?in transition for event .+? in state node '.*?': (.*)$/;
 
-/** Whether a machine itself fails when it starts, rather than the input that was generated for it. */
+/**
+ * Whether a machine itself fails when it starts, rather than the input that was generated for it.
+ */
 export function isFailedStart(error: unknown, model: Model): error is FaultlineError {
   const { machine } = model.protocol;
   if (!(error instanceof FaultlineError) || machine === undefined) return false;
@@ -210,7 +220,8 @@ export function isFailedStart(error: unknown, model: Model): error is FaultlineE
 }
 
 /**
- * Whether an error would also occur when the machine runs in its application, as opposed to being a limit of the check.
+ * Whether an error would also occur when the machine runs in its application, as opposed to being a
+ * limit of the check.
  */
 export function isReal(error: FaultlineError): boolean {
   return (error.code === 'FL203' || error.code === 'FL209') && platformNameIn(error) === undefined;
@@ -225,8 +236,8 @@ function platformNameIn(error: FaultlineError): string | undefined {
 }
 
 /**
- * Whether a machine has read the stubs for the browser's globals. An error may then be due to an element that only the
- * real page has.
+ * Whether a machine has read the stubs for the browser's globals. An error may then be due to an
+ * element that only the real page has.
  */
 function readsBrowser(model: Model): boolean {
   return fixedSourcesOf(model).some((name) => name in emptyBrowser());

@@ -36,7 +36,10 @@ export interface ChartAction {
   readonly assigns: readonly string[];
 }
 
-/** The properties that XState stores on its built-in actions and guards, such as `assign(…)` and `and([…])`. */
+/**
+ * The properties that XState stores on its built-in actions and guards, such as `assign(…)` and
+ * `and([…])`.
+ */
 interface BuiltIn {
   readonly type?: unknown;
   readonly assignment?: unknown;
@@ -65,7 +68,10 @@ export function transitionsOf(chart: AnyStateMachine): readonly Transition[] {
   });
 }
 
-/** The name of an event for a report, such as `after 450` or `onDone` in place of XState's internal type. */
+/**
+ * The name of an event for a report, such as `after 450` or `onDone` in place of XState's internal
+ * type.
+ */
 function eventName(node: AnyStateNode, type: string): string {
   const timer = node.after.find(({ eventType }) => eventType === type);
   if (timer !== undefined) return `after ${String(timer.delay)}`;
@@ -73,7 +79,8 @@ function eventName(node: AnyStateNode, type: string): string {
 }
 
 /**
- * Resolves a list of actions, each given by name or inline, to their implementations. Actions without one are left out.
+ * Resolves a list of actions, each given by name or inline, to their implementations. Actions
+ * without one are left out.
  */
 export function effectsIn(
   chart: AnyStateMachine,
@@ -102,8 +109,8 @@ function assignedBy(code: Code): readonly string[] {
   const { type, assignment } = code as BuiltIn;
   if (type !== actionTypes.assign) return [];
   if (typeof assignment !== 'function') return Object.keys(assignment as object);
-  // The assigned keys are only certain if the function returns a single object literal, which has no computed keys and
-  // spreads only `context`.
+  // The assigned keys are only certain if the function returns a single object literal, which has
+  // no computed keys and spreads only `context`.
   const { results = [] } = parseFunction(assignment) ?? {};
   const [result] = results;
   const isClosed =

@@ -4,20 +4,20 @@ import { answerIn, guardResultOf, type Ask } from './program-answers.ts';
 import type { GuardCall } from '../../protocol/policy.ts';
 
 /**
- * Evaluates guards during the trial runs, which find out what payloads a machine expects. The payloads aren't known
- * yet, so a guard that reads one can be forced to be true or false.
+ * Evaluates guards during the trial runs, which find out what payloads a machine expects. The
+ * payloads aren't known yet, so a guard that reads one can be forced to be true or false.
  */
 export class TrialGuards {
   /**
-   * Which of the guards that read a payload is forced to be the only true one in this step, counting from 1. With 0, no
-   * guard is forced.
+   * Which of the guards that read a payload is forced to be the only true one in this step,
+   * counting from 1. With 0, no guard is forced.
    */
   #chosen = 0;
   /** How many guards that read a payload have been evaluated in this step. */
   #passed = 0;
   /**
-   * How many guards have read a payload for the current event. Each of them is then forced to be true in a step of its
-   * own.
+   * How many guards have read a payload for the current event. Each of them is then forced to be
+   * true in a step of its own.
    */
   count = 0;
   #evaluations = 0;
@@ -52,8 +52,8 @@ export class TrialGuards {
   }
 
   /**
-   * Runs a function while all guards return their real results. Otherwise a trial run forces guards to be true or
-   * false, and evaluates them with made-up payloads.
+   * Runs a function while all guards return their real results. Otherwise a trial run forces guards
+   * to be true or false, and evaluates them with made-up payloads.
    */
   asWritten<Value>(run: () => Value): Value {
     this.#isAsWritten = true;
@@ -63,15 +63,16 @@ export class TrialGuards {
   }
 
   /**
-   * Forgets which guards were evaluated with candidate values for their payloads, so that they are tried again now that
-   * more is known about the payloads.
+   * Forgets which guards were evaluated with candidate values for their payloads, so that they are
+   * tried again now that more is known about the payloads.
    */
   tryAgain(): void {
     this.#trials.clear();
   }
 
   /**
-   * Begins a step in which the `guard`-th guard that reads a payload is the only true one. With 0, no guard is forced.
+   * Begins a step in which the `guard`-th guard that reads a payload is the only true one. With 0,
+   * no guard is forced.
    */
   choose(guard: number): void {
     this.#chosen = guard;
@@ -81,8 +82,8 @@ export class TrialGuards {
 }
 
 /**
- * Gets the result of a call such as `isOnline()` from an event. If the event is a payload that is still unknown, it
- * gets a field for that result.
+ * Gets the result of a call such as `isOnline()` from an event. If the event is a payload that is
+ * still unknown, it gets a field for that result.
  */
 const askPayload: Ask = (event, name, choices) => {
   const own = payloadOf(event);
@@ -92,14 +93,15 @@ const askPayload: Ask = (event, name, choices) => {
 };
 
 /**
- * How often a guard is evaluated with candidate values for its payloads: the first `all` times that it is called, and
- * after that only if the context looks new (see {@link shapeOf}), up to `shapes` times in total.
+ * How often a guard is evaluated with candidate values for its payloads: the first `all` times that
+ * it is called, and after that only if the context looks new (see {@link shapeOf}), up to `shapes`
+ * times in total.
  */
 const trialsMax = { all: 4, shapes: 16 };
 
 /**
- * The most evaluations of guards with candidate values, for all guards together. Some guards search a dictionary, which
- * takes milliseconds.
+ * The most evaluations of guards with candidate values, for all guards together. Some guards search
+ * a dictionary, which takes milliseconds.
  */
 const evaluationsMax = 4000;
 
@@ -107,14 +109,14 @@ const evaluationsMax = 4000;
 const guardsMax = 8;
 
 /**
- * The context of a machine during a trial run. Its values may be proxies that stand for payloads which are still
- * unknown.
+ * The context of a machine during a trial run. Its values may be proxies that stand for payloads
+ * which are still unknown.
  */
 export type ProbedContext = Readonly<Record<string, unknown>>;
 
 /**
- * A rough summary of a value in the context, for telling whether a trial run has met something new. Large numbers count
- * as equal, and so do long lists.
+ * A rough summary of a value in the context, for telling whether a trial run has met something new.
+ * Large numbers count as equal, and so do long lists.
  */
 export function shapeOf(value: unknown): string {
   if (typeof value === 'number') return String(Math.min(value, shapesMax));
@@ -126,13 +128,13 @@ export function shapeOf(value: unknown): string {
 }
 
 /**
- * When a trial run tests whether a context is new, all numbers from this value up count as equal, and only this many
- * characters of a string are compared.
+ * When a trial run tests whether a context is new, all numbers from this value up count as equal,
+ * and only this many characters of a string are compared.
  */
 const shapesMax = 10;
 
 /**
- * When a trial run tests whether a context is new, all lists with at least this many items count as equal, and so do
- * all objects with at least this many keys.
+ * When a trial run tests whether a context is new, all lists with at least this many items count as
+ * equal, and so do all objects with at least this many keys.
  */
 const shapeItemsMax = 3;

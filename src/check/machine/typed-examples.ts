@@ -7,9 +7,9 @@ import type {
 import { isRecord } from '../../protocol/records.ts';
 
 /**
- * Makes the example values that a check has generated, such as payloads, fit the TypeScript types that the machine
- * declares. A value that fits stays, because a guard may ask for it. A field with few possible values gets each of
- * them.
+ * Makes the example values that a check has generated, such as payloads, fit the TypeScript types
+ * that the machine declares. A value that fits stays, because a guard may ask for it. A field with
+ * few possible values gets each of them.
  *
  * @param notes - The values and types that the user has declared. These values stay as they are.
  */
@@ -46,25 +46,29 @@ function fitEvents(
 }
 
 /**
- * The most examples that are kept for one event or result, unless there were more before they were fitted to its type.
+ * The most examples that are kept for one event or result, unless there were more before they were
+ * fitted to its type.
  */
 const valuesMax = 16;
 
-/** For a union type, examples are generated for at most this many members, or this many literals such as `'a' | 'b'`. */
+/**
+ * For a union type, examples are generated for at most this many members, or this many literals
+ * such as `'a' | 'b'`.
+ */
 const membersMax = 8;
 const literalsMax = 64;
 
 function fitAll(values: readonly unknown[], type: ValueType, name: string): readonly unknown[] {
   const fitted = values.map((value) => fit(value, type, name));
-  // Each example may give several values of the declared type. The most similar value of each comes first, so that the
-  // limit never drops one example in favor of a variant of another.
+  // Each example may give several values of the declared type. The most similar value of each comes
+  // first, so that the limit never drops one example in favor of a variant of another.
   const all = distinct([...fitted.map(([first]) => first), ...fitted.flat()]);
   return all.slice(0, Math.max(valuesMax, values.length + (fitted[0]?.length ?? 0)));
 }
 
 /**
- * Converts an example to values of a declared type, the most similar one first, and adds `null` and `undefined` if the
- * type has them. It returns at least one value.
+ * Converts an example to values of a declared type, the most similar one first, and adds `null` and
+ * `undefined` if the type has them. It returns at least one value.
  */
 function fit(value: unknown, type: ValueType, name: string): readonly unknown[] {
   const empty = [null, undefined].filter((one) => isListed(one, type));
@@ -91,7 +95,8 @@ function similarValues(value: unknown, type: ValueType, name: string): readonly 
     .slice(0, isFinite ? literalsMax : membersMax)
     .map((member) => exampleOf(member, name, value));
   if (similar.length > 0) return distinct([value, ...(isFinite ? others : [])]);
-  // Prefer values that are truthy or falsy like the example, because a guard may have tested just that.
+  // Prefer values that are truthy or falsy like the example, because a guard may have tested just
+  // that.
   const hasSameTruth = (other: unknown) => Boolean(other) === Boolean(value);
   const sorted = [...others.filter(hasSameTruth), ...(isFinite ? others : [])];
   return sorted.length > 0 ? distinct(sorted) : others.length > 0 ? others : [value];
@@ -137,8 +142,8 @@ function closestRecords(value: object, members: readonly ValueType[]): readonly 
 }
 
 /**
- * Converts an example object to a declared type, and adds the type's required fields. A field that the type lacks
- * stays, because the machine reads it, perhaps through a cast.
+ * Converts an example object to a declared type, and adds the type's required fields. A field that
+ * the type lacks stays, because the machine reads it, perhaps through a cast.
  */
 function fitRecord(value: Readonly<Record<string, unknown>>, fields: Fields): readonly object[] {
   const keys = Object.keys(value);
@@ -153,8 +158,8 @@ function fitRecord(value: Readonly<Record<string, unknown>>, fields: Fields): re
 }
 
 /**
- * The Cartesian product of some lists of choices. If that is too large, just enough combinations to use each choice
- * once.
+ * The Cartesian product of some lists of choices. If that is too large, just enough combinations to
+ * use each choice once.
  */
 function combinations(choices: readonly (readonly unknown[])[]): readonly (readonly unknown[])[] {
   const count = choices.reduce((product, { length }) => product * length, 1);
@@ -165,7 +170,10 @@ function combinations(choices: readonly (readonly unknown[])[]): readonly (reado
   );
 }
 
-/** Zips lists of choices: the first choice of each list, then the second of each, and so on. Shorter lists repeat. */
+/**
+ * Zips lists of choices: the first choice of each list, then the second of each, and so on. Shorter
+ * lists repeat.
+ */
 function sideBySide(choices: readonly (readonly unknown[])[]): readonly (readonly unknown[])[] {
   const length = Math.max(1, ...choices.map((own) => own.length));
   return Array.from({ length }, (_, index) => choices.map((own) => own[index % own.length]));
@@ -174,8 +182,8 @@ function sideBySide(choices: readonly (readonly unknown[])[]): readonly (readonl
 /**
  * A simple value of a type.
  *
- * @param replaced - The example that didn't fit the type. Examples that differ, such as `id` and `id2`, give different
- * values.
+ * @param replaced - The example that didn't fit the type. Examples that differ, such as `id` and
+ *   `id2`, give different values.
  */
 function exampleOf(type: ValueType, name: string, replaced: unknown = name): unknown {
   const suffix = typeof replaced === 'string' ? (/\d+$/.exec(replaced)?.[0] ?? '') : '';

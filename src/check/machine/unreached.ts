@@ -25,14 +25,14 @@ import {
 import { about, hasPayload, type FindingContext } from './finding-context.ts';
 
 /**
- * Matches the path of a state that is named like an option, such as `onDone`, and so was probably put into `states` by
- * mistake.
+ * Matches the path of a state that is named like an option, such as `onDone`, and so was probably
+ * put into `states` by mistake.
  */
 const misplaced = /(?:^|\.)(?:onDone|after|always|invoke)$/;
 
 /**
- * For at most this many unreached states, the finding lists the transitions toward them. Each takes a search of the
- * chart.
+ * For at most this many unreached states, the finding lists the transitions toward them. Each takes
+ * a search of the chart.
  */
 const explainedMax = 100;
 
@@ -101,7 +101,8 @@ export function neverExercised(findingContext: FindingContext): readonly Machine
 }
 
 /**
- * The outermost state among `states` that contains the state or the transition with this name. Undefined if none does.
+ * The outermost state among `states` that contains the state or the transition with this name.
+ * Undefined if none does.
  */
 function outermostAround(name: string, states: ReadonlySet<string>): string | undefined {
   for (let end = name.indexOf('.'); end >= 0; end = name.indexOf('.', end + 1)) {
@@ -116,8 +117,8 @@ function outermost(states: readonly string[]): readonly string[] {
 }
 
 /**
- * The untaken transitions that keep the machine from reaching a state: the nearest ones on the way there that start in
- * a reached state.
+ * The untaken transitions that keep the machine from reaching a state: the nearest ones on the way
+ * there that start in a reached state.
  *
  * @param unreached - The states that were not reached.
  */
@@ -145,8 +146,8 @@ function barriersOf(
 }
 
 /**
- * Advice on how to get past the transitions that were never taken: the generated values to replace in an events file,
- * or a limit to raise.
+ * Advice on how to get past the transitions that were never taken: the generated values to replace
+ * in an events file, or a limit to raise.
  */
 function howToGetFurther(
   findingContext: FindingContext,
@@ -175,8 +176,9 @@ function howToGetFurther(
 }
 
 /**
- * The values that the check has generated, such as payloads, and that may decide whether a transition is taken. Each
- * has the form of an `--events` file, so that the user can replace it. The most direct cause comes first.
+ * The values that the check has generated, such as payloads, and that may decide whether a
+ * transition is taken. Each has the form of an `--events` file, so that the user can replace it.
+ * The most direct cause comes first.
  */
 function linesBehind(
   { machine: { chart, assumed }, explored, system }: FindingContext,
@@ -191,7 +193,8 @@ function linesBehind(
       isActive(barrier.source, state.snapshot) &&
       (trigger.kind === 'event' ? trigger.event.type === barrier.type : isOwnType(barrier.type)),
   );
-  // The guards of earlier alternatives matter, too: if one of them is true, this transition isn't taken.
+  // The guards of earlier alternatives matter, too: if one of them is true, this transition isn't
+  // taken.
   const alternatives = moves
     .slice(0, moves.indexOf(barrier) + 1)
     .filter(({ source, type }) => source === barrier.source && type === barrier.type);
@@ -219,14 +222,16 @@ function storesEvent(effect: ChartAction, parts: readonly string[]): boolean {
   return parts.some(mayAssign) && functionsIn(effect).some(readsEvent);
 }
 
-/** Whether a guard or an action reads its event, or its `params`, which mostly come from the event. */
+/**
+ * Whether a guard or an action reads its event, or its `params`, which mostly come from the event.
+ */
 function readsEvent({ parameters, nodes }: ParsedFunction): boolean {
   return parameters.length > 1 || nodes.some((node) => refersTo(node, 'event', 'params'));
 }
 
 /**
- * The payload or the actor's result that the check has generated for a transition's event, in the form of an `--events`
- * file. Empty if none was generated.
+ * The payload or the actor's result that the check has generated for a transition's event, in the
+ * form of an `--events` file. Empty if none was generated.
  */
 function lineFor({ source, type }: Transition, assumed: MachineNotes): readonly MachineNotes[] {
   const event = assumed.events?.find((one) => one.type === type && hasPayload(one));
@@ -242,8 +247,8 @@ function lineFor({ source, type }: Transition, assumed: MachineNotes): readonly 
 }
 
 /**
- * The transitions that may not have been taken only because a guard or an action threw, by their position without an
- * index, such as `prepared.on.commit`. The error itself is reported already.
+ * The transitions that may not have been taken only because a guard or an action threw, by their
+ * position without an index, such as `prepared.on.commit`. The error itself is reported already.
  */
 function failingTransitions({ system }: FindingContext): ReadonlySet<string> {
   const process = system.stateSlots.processes[0] as ProcessTable;

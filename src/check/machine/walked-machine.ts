@@ -12,7 +12,8 @@ import { thrownErrors } from './thrown-errors.ts';
 type WalkVerdict = 'violated' | 'no violation found' | 'unknown';
 
 /**
- * Judges the steps that random walks have computed for a single machine, as a check would. Undefined for a protocol.
+ * Judges the steps that random walks have computed for a single machine, as a check would.
+ * Undefined for a protocol.
  *
  * @param ofProperties - The verdict on the properties, if the machine has any.
  */
@@ -33,7 +34,8 @@ export function judgeWalkedMachine(
   }).filter(({ severity }) => severity === 'error');
   const findings = [...errors, ...unreadTypes(machine)];
   if (errors.length > 0 || ofProperties === 'violated') return { verdict: 'violated', findings };
-  // A timer that fires is a step of a walk even if a guard rejects it. A step of a child passes no part of this chart.
+  // A timer that fires is a step of a walk even if a guard rejects it. A step of a child passes no
+  // part of this chart.
   const steps = Object.values(process.passed).flatMap((passed) => [...passed]);
   const takesStep = steps.some((parts) => parts.length > 0 || runsReceivers(machine.chart));
   return { verdict: takesStep ? ofProperties : 'unknown', findings };
@@ -46,7 +48,8 @@ interface Path {
 }
 
 /**
- * The shortest paths through the states that the walks have visited, by the key of the local state at their end.
+ * The shortest paths through the states that the walks have visited, by the key of the local state
+ * at their end.
  *
  * Cost: the successors of each state are looked up once, from cached steps.
  */

@@ -4,10 +4,11 @@ import { membersOf } from '../../protocol/values/object-kinds.ts';
 import { isObject } from '../../protocol/records.ts';
 
 /**
- * Measures the data in the states of a search, while it runs. A list that grows with each step makes n states cost n²,
- * so a limit on the number of states doesn't limit the time.
+ * Measures the data in the states of a search, while it runs. A list that grows with each step
+ * makes n states cost n², so a limit on the number of states doesn't limit the time.
  *
- * The size of a process, monitor or channel is the number of values in its context and its messages.
+ * The size of a process, monitor or channel is the number of values in its context and its
+ * messages.
  *
  * Cost: one look at each new state of a process, monitor or channel.
  */
@@ -15,20 +16,26 @@ export class DataMeter {
   /** The size of the largest process, monitor or channel measured so far, as a number of values. */
   largest = 0;
   /**
-   * By how much the sizes exceed the `usual` size given to the constructor, summed over all distinct states of all
-   * processes, monitors and channels.
+   * By how much the sizes exceed the `usual` size given to the constructor, summed over all
+   * distinct states of all processes, monitors and channels.
    */
   excess = 0;
   readonly #usual: number;
   readonly #sizes = new WeakMap<object, number>();
-  /** For each process, monitor and channel, how many of its distinct states have been measured so far. */
+  /**
+   * For each process, monitor and channel, how many of its distinct states have been measured so
+   * far.
+   */
   readonly #measured: number[] = [];
 
   constructor(usual = Infinity) {
     this.#usual = usual;
   }
 
-  /** Measures the states of processes, monitors and channels that the search has found since the last call. */
+  /**
+   * Measures the states of processes, monitors and channels that the search has found since the
+   * last call.
+   */
   measure(stateSlots: StateSlots): this {
     // There is nothing to measure until the search has its first state.
     if (stateSlots.processes[0]!.localCount === 0) return this;
@@ -81,8 +88,8 @@ export class DataMeter {
 const charactersPerValue = 16;
 
 /**
- * Decodes the entry `value` at index `slot` of a state array into the state of a process's or monitor's chart.
- * Undefined if the index belongs to something else, such as a channel.
+ * Decodes the entry `value` at index `slot` of a state array into the state of a process's or
+ * monitor's chart. Undefined if the index belongs to something else, such as a channel.
  */
 export function chartStateAt(
   stateSlots: StateSlots,

@@ -22,18 +22,23 @@ import { pathTo, searchGraph } from '../../engine/explore/graph-search.ts';
 import { constraintOf } from '../../engine/system/time/horizon.ts';
 
 /**
- * A shortest run in which a mutant differs from the original. Both take the same steps, and only the last one has
- * another result. If only one of them can take that step, the trace of the other is one step shorter. If the traces
- * have no steps, the initial states already differ.
+ * A shortest run in which a mutant differs from the original. Both take the same steps, and only
+ * the last one has another result. If only one of them can take that step, the trace of the other
+ * is one step shorter. If the traces have no steps, the initial states already differ.
  */
 export interface Difference {
   readonly original: Trace;
   readonly mutant: Trace;
 }
 
-/** A state of the original and one of the mutant that look the same, and the step that first led there. */
+/**
+ * A state of the original and one of the mutant that look the same, and the step that first led
+ * there.
+ */
 interface StatePair {
-  /** The number of steps on the path to this pair that count toward the bound on the length of runs. */
+  /**
+   * The number of steps on the path to this pair that count toward the bound on the length of runs.
+   */
   readonly counted: number;
   readonly original: Int32Array;
   readonly mutant: Int32Array;
@@ -43,7 +48,8 @@ interface StatePair {
 }
 
 /**
- * The same step in the original and in the mutant. One side is undefined if only the other system can take the step.
+ * The same step in the original and in the mutant. One side is undefined if only the other system
+ * can take the step.
  */
 type JointStep = Readonly<Record<'original' | 'mutant', SideStep | undefined>>;
 
@@ -61,9 +67,9 @@ export interface ComparedBounds {
 }
 
 /**
- * Runs a mutant in lockstep with the original, breadth first, until their states differ: in a chart's state or context,
- * in the messages in flight, or in a monitor. A timer that only one of them runs counts once it fires and changes
- * something.
+ * Runs a mutant in lockstep with the original, breadth first, until their states differ: in a
+ * chart's state or context, in the messages in flight, or in a monitor. A timer that only one of
+ * them runs counts once it fires and changes something.
  *
  * @param pairsMax - The maximum number of pairs of states to compare.
  * @returns `same` if no run within the constraint differs, `cut off` at the limit.
@@ -84,8 +90,8 @@ export function* firstDifference(
   const isCounted = (step: JointStep) =>
     runs !== undefined && countsToward(runs.counts, (step.original ?? step.mutant)!.action.kind);
   const { goal, isCutOff } = yield* searchGraph<StatePair>({
-    // A process may crash during its first step, which adds initial states. So the two systems can have different
-    // numbers of them.
+    // A process may crash during its first step, which adds initial states. So the two systems can
+    // have different numbers of them.
     starts: Array.from({ length: Math.max(starts.length, mutantStarts.length) }, (_, initial) => ({
       original: starts[initial] ?? starts[0]!,
       mutant: mutantStarts[initial] ?? mutantStarts[0]!,
@@ -111,8 +117,9 @@ export function* firstDifference(
     isOverLimit: (count) => count > pairsMax,
   });
   if (goal === undefined) return isCutOff ? 'cut off' : 'same';
-  // A timer affects when a clock can drift, even if the timer does nothing. So if only one system can drift on this
-  // path, the original and the mutant may still reach the same states. Compare their sets of reachable states.
+  // A timer affects when a clock can drift, even if the timer does nothing. So if only one system
+  // can drift on this path, the original and the mutant may still reach the same states. Compare
+  // their sets of reachable states.
   if (pathTo(goal).some(hasDriftedAlone)) {
     const own = yield* reachableKeys(original, starts, pairsMax);
     const other = yield* reachableKeys(mutant, mutantStarts, pairsMax);
@@ -127,13 +134,16 @@ function hasDriftedAlone({ step }: StatePair): boolean {
   return action?.kind === 'tick' && action.drift !== undefined;
 }
 
-/** The action of a step that only the original or only the mutant takes. Undefined if both take it. */
+/**
+ * The action of a step that only the original or only the mutant takes. Undefined if both take it.
+ */
 function actionAlone({ original, mutant }: JointStep): Action | undefined {
   return original && mutant ? undefined : (original ?? mutant)?.action;
 }
 
 /**
- * The `Side.observableKey` of every reachable state of one system. Undefined if it has more than `statesMax` states.
+ * The `Side.observableKey` of every reachable state of one system. Undefined if it has more than
+ * `statesMax` states.
  */
 function* reachableKeys(
   side: Side,
@@ -155,7 +165,10 @@ function* reachableKeys(
   return isCutOff ? undefined : keys;
 }
 
-/** Lists the steps of the original and the mutant from a pair of states, and pairs up those that both can take. */
+/**
+ * Lists the steps of the original and the mutant from a pair of states, and pairs up those that
+ * both can take.
+ */
 function jointSteps(original: Side, mutant: Side, pair: StatePair): readonly JointStep[] {
   const own = original.stepsFrom(pair.original);
   const other = mutant.stepsFrom(pair.mutant);
@@ -179,8 +192,9 @@ function jointSteps(original: Side, mutant: Side, pair: StatePair): readonly Joi
       (one ? original.observableKey(one.slots) : mutant.observableKey(other!.slots)) ===
       original.observableKey(pair.original),
   );
-  // The original or the mutant may have a due timer that the other lacks. That timer must fire before the next tick,
-  // and before timers that became due later, so postpone these steps in both systems.
+  // The original or the mutant may have a due timer that the other lacks. That timer must fire
+  // before the next tick, and before timers that became due later, so postpone these steps in both
+  // systems.
   const waits = (step: JointStep) =>
     timeouts.includes(step)
       ? idle.length > 0 && !idle.includes(step)
@@ -189,9 +203,9 @@ function jointSteps(original: Side, mutant: Side, pair: StatePair): readonly Joi
 }
 
 /**
- * Whether an action of the original and one of the mutant may be the same despite different names. A timer's name
- * includes its state only if another state has the same delay, and a crash includes a count of the effects of the step
- * that it interrupts.
+ * Whether an action of the original and one of the mutant may be the same despite different names.
+ * A timer's name includes its state only if another state has the same delay, and a crash includes
+ * a count of the effects of the step that it interrupts.
  */
 function isRenamed(one: Action, other: Action): boolean {
   if (one.kind === 'crash' && other.kind === 'crash') return one.process === other.process;
@@ -202,7 +216,8 @@ function isRenamed(one: Action, other: Action): boolean {
 }
 
 /**
- * The original or the mutant in a comparison. Both sides give the same ids to equal actions and equal parts of states.
+ * The original or the mutant in a comparison. Both sides give the same ids to equal actions and
+ * equal parts of states.
  */
 export class Side {
   readonly model: Model;
@@ -211,13 +226,13 @@ export class Side {
   readonly #sink = new Successors();
   readonly #actions: number[] = [];
   /**
-   * For each process, monitor and channel and each of its states, an id of its chart state and messages that is the
-   * same in the original and the mutant.
+   * For each process, monitor and channel and each of its states, an id of its chart state and
+   * messages that is the same in the original and the mutant.
    */
   readonly #observables: number[][] = [];
   /**
-   * For each process and monitor and each of its states, an id of its chart state, ignoring messages, that is the same
-   * in the original and the mutant.
+   * For each process and monitor and each of its states, an id of its chart state, ignoring
+   * messages, that is the same in the original and the mutant.
    */
   readonly #charts: number[][] = [];
   readonly #constraint: ((words: Int32Array, offset: number) => boolean) | undefined;
@@ -236,7 +251,10 @@ export class Side {
     return this.#constraint?.(packedState(this.#system, slotsNow(this.#system, slots)), 0) ?? true;
   }
 
-  /** The steps that change a state, keyed by an id of their action that is the same in the original and the mutant. */
+  /**
+   * The steps that change a state, keyed by an id of their action that is the same in the original
+   * and the mutant.
+   */
   stepsFrom(slots: Int32Array): ReadonlyMap<number, SideStep> {
     const steps = successorsOf(this.#system, slotsNow(this.#system, slots), this.#sink);
     return new Map(
@@ -251,8 +269,8 @@ export class Side {
   }
 
   /**
-   * A key that is equal for states of the original and the mutant with the same chart states, contexts and messages in
-   * flight.
+   * A key that is equal for states of the original and the mutant with the same chart states,
+   * contexts and messages in flight.
    */
   observableKey(slots: Int32Array): string {
     const keys = slots.map((value, slot) => {
@@ -261,20 +279,24 @@ export class Side {
       known[value] ??= this.#observableAt(slot, value);
       return known[value];
     });
-    // Sort, because the two systems may list their channels in different orders: each adds a channel when it first uses
-    // it.
+    // Sort, because the two systems may list their channels in different orders: each adds a
+    // channel when it first uses it.
     return keys.filter(Boolean).sort().join();
   }
 
-  /** Like {@link observableKey}, but only for the states of processes and monitors, without the messages in flight. */
+  /**
+   * Like {@link observableKey}, but only for the states of processes and monitors, without the
+   * messages in flight.
+   */
   chartsKey(slots: Int32Array): string {
     const charts = slots.map((value, slot) => this.#chartAt(slot, value));
     return charts.filter(Boolean).join();
   }
 
   /**
-   * An id for the chart state and the messages in one entry of a state array, which is the same in the original and the
-   * mutant. 0 for an empty channel, and for the entry that counts faults, whose value follows from the actions.
+   * An id for the chart state and the messages in one entry of a state array, which is the same in
+   * the original and the mutant. 0 for an empty channel, and for the entry that counts faults,
+   * whose value follows from the actions.
    */
   #observableAt(slot: number, value: number): number {
     const { stateSlots } = this.#system;
@@ -288,8 +310,8 @@ export class Side {
   }
 
   /**
-   * An id for the chart state in one entry of a state array, which is the same in the original and the mutant. 0 if the
-   * entry holds no process or monitor.
+   * An id for the chart state in one entry of a state array, which is the same in the original and
+   * the mutant. 0 if the entry holds no process or monitor.
    */
   #chartAt(slot: number, value: number): number {
     this.#charts[slot] ??= [];
@@ -325,8 +347,8 @@ function differenceAt(last: StatePair, original: Model, mutant: Model): Differen
 }
 
 /**
- * Builds a trace from a list of actions, skipping those that aren't enabled. It uses a system that neither merges
- * states nor drops obsolete messages.
+ * Builds a trace from a list of actions, skipping those that aren't enabled. It uses a system that
+ * neither merges states nor drops obsolete messages.
  */
 function traceOfActions(model: Model, initial: number, actions: readonly Action[]): Trace {
   const system = new System(model);

@@ -1,6 +1,7 @@
 /**
- * Judges the mutants of `faultline mutate`. The unchanged model, the original, is checked once. Each mutant is then
- * searched for a violation, and the runs of a surviving mutant are compared with those of the original.
+ * Judges the mutants of `faultline mutate`. The unchanged model, the original, is checked once.
+ * Each mutant is then searched for a violation, and the runs of a surviving mutant are compared
+ * with those of the original.
  */
 import { verdictsOf } from '../conclude.ts';
 import { drifts } from '../outcome-entries.ts';
@@ -33,7 +34,10 @@ import { withoutBudgets } from '../../protocol/budgets.ts';
 
 /** What the check of a mutant has shown. */
 export type MutantOutcome =
-  /** A property catches the mutant. `trace` is undefined for a `reachable` property that has lost its witness. */
+  /**
+   * A property catches the mutant. `trace` is undefined for a `reachable` property that has lost
+   * its witness.
+   */
   | { readonly kind: 'caught'; readonly property: string; readonly trace: Trace | undefined }
   /** The mutant survives, because no step exercises the part that it changes. */
   | { readonly kind: 'unexercised' }
@@ -44,12 +48,16 @@ export type MutantOutcome =
       readonly kind: 'unnoticed';
       readonly difference: Difference;
       /**
-       * Present if the mutant only gets stuck early: its processes take no step that the original's don't, but never
-       * reach these chart states or context values. Always absent if the protocol lists this mutant in `survivors`.
+       * Present if the mutant only gets stuck early: its processes take no step that the original's
+       * don't, but never reach these chart states or context values. Always absent if the protocol
+       * lists this mutant in `survivors`.
        */
       readonly unreached?: readonly Milestone[];
     }
-  /** A limit or the constraint has left a property undecided, so the mutant is neither caught nor a survivor. */
+  /**
+   * A limit or the constraint has left a property undecided, so the mutant is neither caught nor a
+   * survivor.
+   */
   | { readonly kind: 'cut off'; readonly why: string }
   /** A step or a property throws an error, or the changed chart can't be checked at all. */
   | { readonly kind: 'throws' | 'refused'; readonly error: FaultlineError }
@@ -63,21 +71,28 @@ export interface SearchLimits extends Pick<SearchOptions, 'statesMax' | 'bytesMa
 }
 
 /**
- * The number of states that a search has found when it pauses. Undefined if something other than a search has paused.
+ * The number of states that a search has found when it pauses. Undefined if something other than a
+ * search has paused.
  */
 export type StatesFound = number | undefined;
 
 /** The outcome of a mutant, with what its search has found out about each property. */
 export interface Judged {
   readonly outcome: MutantOutcome;
-  /** The number of distinct states of the mutant. 0 if no search was needed, or the search has thrown. */
+  /**
+   * The number of distinct states of the mutant. 0 if no search was needed, or the search has
+   * thrown.
+   */
   readonly states: number;
   readonly violated: readonly string[];
   /** The properties that the search has left undecided. */
   readonly open: readonly string[];
   /** The number of local steps that the search has reused instead of computing them. */
   readonly stepsReused: number;
-  /** The work of the search and of the comparison, which is the same in any process and under any load. */
+  /**
+   * The work of the search and of the comparison, which is the same in any process and under any
+   * load.
+   */
   readonly work: number;
 }
 
@@ -90,42 +105,49 @@ interface WorkMeter {
 const comparisonSliceWork = 4000;
 
 /**
- * A mutant can have infinitely many states. By default, its search ends at this multiple of the original's states or
- * work.
+ * A mutant can have infinitely many states. By default, its search ends at this multiple of the
+ * original's states or work.
  */
 const growthMax = 5;
-/** A mutant's search may always visit at least this many states by default, however small the original is. */
+/**
+ * A mutant's search may always visit at least this many states by default, however small the
+ * original is.
+ */
 const statesMaxLeast = 10_000;
 /**
- * Limits the search of a mutant whose data keeps growing. Each local state or channel content that is larger than the
- * original's largest adds the difference, in values, to a sum. The search ends when that sum exceeds this many times
- * `statesMax`.
+ * Limits the search of a mutant whose data keeps growing. Each local state or channel content that
+ * is larger than the original's largest adds the difference, in values, to a sum. The search ends
+ * when that sum exceeds this many times `statesMax`.
  */
 const excessPerState = 50;
 /**
- * The comparison of a mutant with the original may visit this many pairs of states for each state that `statesMax`
- * allows. Timers that run in only one of the two systems multiply the pairs.
+ * The comparison of a mutant with the original may visit this many pairs of states for each state
+ * that `statesMax` allows. Timers that run in only one of the two systems multiply the pairs.
  */
 const pairsPerState = 10;
 /** If messages pile up, runs are compared with at most this many copies of each message. */
 const comparedCopiesMax = 3;
 /**
- * If something keeps growing, a mutant is compared with the original only in runs with at most this many steps of the
- * kind that the check counts, such as 6 timeouts and stimuli.
+ * If something keeps growing, a mutant is compared with the original only in runs with at most this
+ * many steps of the kind that the check counts, such as 6 timeouts and stimuli.
  */
 const comparedRunsMax = { 'timeouts and stimuli': 6, 'ticks and stimuli': 12, steps: 24 } as const;
 
 /**
- * Matches the codes of errors about a declaration, a whole chart or the search, for which a mutant is `refused`. All
- * other errors come from a step or a property.
+ * Matches the codes of errors about a declaration, a whole chart or the search, for which a mutant
+ * is `refused`. All other errors come from a step or a property.
  */
 const refusals = /^FL(?:1|21[01]|4)/;
 
 /**
- * The unchanged model with the result of its check, against which mutants are judged. Call {@link release} when done.
+ * The unchanged model with the result of its check, against which mutants are judged. Call
+ * {@link release} when done.
  */
 export class Original {
-  /** The original model. It has a horizon if it reads the clock, because runs are compared in real time. */
+  /**
+   * The original model. It has a horizon if it reads the clock, because runs are compared in real
+   * time.
+   */
   readonly model: Model;
   readonly result: ReturnType<typeof verdictsOf>;
   /** The properties that can catch a mutant: those that the original satisfies, as it should. */
@@ -136,24 +158,30 @@ export class Original {
   #meter: WorkMeter = { work: 0 };
   readonly #declared: Model;
   readonly #system: System;
-  /** The limit on a mutant's work. It replaces the limit on states if the original was searched symbolically. */
+  /**
+   * The limit on a mutant's work. It replaces the limit on states if the original was searched
+   * symbolically.
+   */
   readonly #workMax: number | undefined;
   readonly #steps: SharedSteps;
   readonly #limits: SearchLimits & { readonly statesMax: number };
   /** For each role, the states and transitions that no step of the original exercises. */
   readonly #unexercised = new Map<string, ReadonlySet<string>>();
   /**
-   * Whether `#unexercised` is certain. False if the original may exercise further parts between two ticks, or beyond
-   * budgets that the check has chosen.
+   * Whether `#unexercised` is certain. False if the original may exercise further parts between two
+   * ticks, or beyond budgets that the check has chosen.
    */
   readonly #knowsAllSteps: boolean;
-  /** The most values that one process, monitor or channel of the original holds in any state: see {@link DataMeter}. */
+  /**
+   * The most values that one process, monitor or channel of the original holds in any state: see
+   * {@link DataMeter}.
+   */
   readonly #largest: number;
   readonly #texts = new Map<string, number>();
   /**
-   * All steps of the original's charts, and the chart states and context values that they reach, to tell whether a
-   * surviving mutant only gets stuck early. Computed on first use. `found` is undefined if that took too many states or
-   * too much memory.
+   * All steps of the original's charts, and the chart states and context values that they reach, to
+   * tell whether a surviving mutant only gets stuck early. Computed on first use. `found` is
+   * undefined if that took too many states or too much memory.
    */
   #progress: { readonly found: ChartProgress | undefined } | undefined;
 
@@ -227,7 +255,10 @@ export class Original {
     }
   }
 
-  /** Frees the cache of local steps that the searches of the mutants share with that of the original. */
+  /**
+   * Frees the cache of local steps that the searches of the mutants share with that of the
+   * original.
+   */
   release(): void {
     this.#steps.release();
   }
@@ -236,8 +267,8 @@ export class Original {
    * Checks a mutant until its first violation.
    *
    * @param properties - The properties to check, from {@link holding}.
-   * @param survives - The outcome to return if the mutant survives, for callers that need no comparison with the
-   *   original.
+   * @param survives - The outcome to return if the mutant survives, for callers that need no
+   *   comparison with the original.
    * @param workMax - A mutant that takes more work stays `unchecked`.
    */
   *judge(
@@ -305,7 +336,10 @@ export class Original {
     }
   }
 
-  /** Searches a mutant until the search ends, or reaches its limit on states or on the growth of data. */
+  /**
+   * Searches a mutant until the search ends, or reaches its limit on states or on the growth of
+   * data.
+   */
   *#search(
     model: Model,
     name: string,
@@ -328,8 +362,8 @@ export class Original {
       budgets: this.result.model.budgets,
       ...(bound &&
         (bound.counts === 'steps' ? { depthMax: bound.max + 1 } : { eventsMax: bound.max })),
-      // Pause as soon as the mutant's data is too large, so that its search can be ended. Data that doubles with each
-      // step would otherwise fill the memory within one slice.
+      // Pause as soon as the mutant's data is too large, so that its search can be ended. Data that
+      // doubles with each step would otherwise fill the memory within one slice.
       isPauseDue: () =>
         (current !== undefined && isOutgrown(current)) || limits.isPauseDue?.() === true,
       ...(workMax !== undefined && { search: 'auto', statesMax: undefined }),
@@ -345,8 +379,8 @@ export class Original {
   }
 
   /**
-   * Turns a mutant's `holds in bounds` into `unknown` if it is weaker than the original's verdict, for example because
-   * the constraint cuts off more of the mutant's runs.
+   * Turns a mutant's `holds in bounds` into `unknown` if it is weaker than the original's verdict,
+   * for example because the constraint cuts off more of the mutant's runs.
    */
   #withDoubt(property: PropertyResult, { zones }: SearchResult): PropertyResult {
     if (property.verdict !== 'holds in bounds') return property;
@@ -373,8 +407,8 @@ export class Original {
   /**
    * Compares the runs of a surviving mutant with those of the original.
    *
-   * @param isOpen - True unless the protocol lists this mutant in `survivors`. Only then does this also look for chart
-   *   states and values that the original reaches and the mutant doesn't.
+   * @param isOpen - True unless the protocol lists this mutant in `survivors`. Only then does this
+   *   also look for chart states and values that the original reaches and the mutant doesn't.
    */
   *#compare(
     outcome: CheckOutcome,
@@ -382,8 +416,8 @@ export class Original {
     isOpen: boolean,
   ): Pausable<MutantOutcome, StatesFound> {
     const searched = systemOf(outcome, { ...this.model, processes: outcome.model.processes });
-    // If only one search has dropped obsolete messages, the states would differ for that reason alone. Then compare two
-    // new systems that drop nothing.
+    // If only one search has dropped obsolete messages, the states would differ for that reason
+    // alone. Then compare two new systems that drop nothing.
     const drops = ({ stateSlots }: System) => stateSlots.obsolete !== undefined;
     const dropAlike = drops(this.#system) === drops(searched);
     const original = dropAlike ? this.#system : new System(this.model);
@@ -411,8 +445,9 @@ export class Original {
   }
 
   /**
-   * The bound on the length of the runs in which a mutant is compared with the original. Undefined unless the original
-   * was checked with a bound on runs or with budgets, or has counters that grow without end.
+   * The bound on the length of the runs in which a mutant is compared with the original. Undefined
+   * unless the original was checked with a bound on runs or with budgets, or has counters that grow
+   * without end.
    */
   get comparedRuns(): ComparedBounds['runs'] {
     const { bound, zones } = this.result;
@@ -423,8 +458,8 @@ export class Original {
   }
 
   /**
-   * The chart states and context values that the original reaches and a mutant never does. Empty unless the mutant is
-   * known to only get stuck early: it takes no step that the original doesn't.
+   * The chart states and context values that the original reaches and a mutant never does. Empty
+   * unless the mutant is known to only get stuck early: it takes no step that the original doesn't.
    */
   *#unreachedBy(mutant: System): Pausable<readonly Milestone[], StatesFound> {
     const options = {
@@ -453,8 +488,8 @@ export class Original {
   }
 
   /**
-   * Whether the original may exercise the part of the chart that a mutant changes. False only if it certainly never
-   * does.
+   * Whether the original may exercise the part of the chart that a mutant changes. False only if it
+   * certainly never does.
    */
   #isExercised({ kind, role, part }: Mutant): boolean {
     if (kind !== 'durable') return part === undefined || !this.#unexercised.get(role)!.has(part);
@@ -466,14 +501,15 @@ export class Original {
   }
 
   /**
-   * Whether a mutant can only differ from the original in a step that exercises the changed part. If the original has
-   * no such step, the mutant needs no search.
+   * Whether a mutant can only differ from the original in a step that exercises the changed part.
+   * If the original has no such step, the mutant needs no search.
    */
   #onlyMattersIfExercised({ kind, role }: Mutant): boolean {
     if (kind === 'action' || kind === 'durable') return true;
     if (kind !== 'transition' && kind !== 'guard false') return false;
-    // In a parallel state, a transition that conflicts with one in another region may never be taken, and still keep
-    // the later transitions for its event from being tried. So removing it can matter.
+    // In a parallel state, a transition that conflicts with one in another region may never be
+    // taken, and still keep the later transitions for its event from being tried. So removing it
+    // can matter.
     const { chart } = this.model.processes.find((process) => process.role === role)!;
     return !nodesOf(chart).some(({ type }) => type === 'parallel');
   }
@@ -481,7 +517,10 @@ export class Original {
 
 const unsearched = { states: 0, violated: [], open: [], stepsReused: 0 };
 
-/** Runs a computation to its end. Returns undefined if its work exceeds `workMax`, however often it pauses. */
+/**
+ * Runs a computation to its end. Returns undefined if its work exceeds `workMax`, however often it
+ * pauses.
+ */
 function* withinWork<Result>(
   computation: Pausable<Result, StatesFound>,
   meter: WorkMeter,
@@ -514,8 +553,8 @@ function isHolding({ verdict, expected }: PropertyResult): boolean {
 }
 
 /**
- * Whether a model was decided without visiting every number of copies of its messages in flight, as by a covering
- * search. The copies may then pile up without limit.
+ * Whether a model was decided without visiting every number of copies of its messages in flight, as
+ * by a covering search. The copies may then pile up without limit.
  */
 function hasRepeats({ covering, obsolete, model }: SearchResult): boolean {
   const isInferred = obsolete?.kind === 'dropped' && obsolete.isInferred === true;
@@ -550,8 +589,8 @@ function* search(
 }
 
 /**
- * The system in which the runs of a model are compared. Reuses that of a plain search, whose steps are already
- * computed.
+ * The system in which the runs of a model are compared. Reuses that of a plain search, whose steps
+ * are already computed.
  */
 function systemOf({ run, searches }: CheckOutcome, model: Model): System {
   const isPlain = searches === undefined && (run?.model.clocks ?? run?.model.budgets) === undefined;

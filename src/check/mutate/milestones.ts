@@ -5,7 +5,10 @@ import { isRecord } from '../../protocol/records.ts';
 import { Side } from './difference.ts';
 import { searchGraph } from '../../engine/explore/graph-search.ts';
 
-/** Something that a process reaches in some run: a state of its chart, or a value or length in its context. */
+/**
+ * Something that a process reaches in some run: a state of its chart, or a value or length in its
+ * context.
+ */
 export type Milestone = { readonly process: string } & (
   | {
       readonly kind: 'state';
@@ -21,35 +24,45 @@ export type Milestone = { readonly process: string } & (
 );
 
 /**
- * How far the charts of a system can get: all steps of its processes and monitors, and the chart states and context
- * values (*milestones*) that the processes reach. Messages in flight are ignored.
+ * How far the charts of a system can get: all steps of its processes and monitors, and the chart
+ * states and context values (*milestones*) that the processes reach. Messages in flight are
+ * ignored.
  */
 export interface ChartProgress {
   /**
-   * A key for each step, made of the chart states before and after it. An initial state counts as a step from nothing.
+   * A key for each step, made of the chart states before and after it. An initial state counts as a
+   * step from nothing.
    */
   readonly steps: ReadonlySet<string>;
-  /** The chart states and context values that the processes reach, keyed by their JSON text, in breadth-first order. */
+  /**
+   * The chart states and context values that the processes reach, keyed by their JSON text, in
+   * breadth-first order.
+   */
   readonly milestones: ReadonlyMap<string, Milestone>;
 }
 
 /** What {@link progressOf} is given besides the system. */
 interface ProgressOptions {
-  /** Assigns a number to the text of each chart state. Systems that are compared must share this map. */
+  /**
+   * Assigns a number to the text of each chart state. Systems that are compared must share this
+   * map.
+   */
   readonly texts: Map<string, number>;
   readonly statesMax: number;
   readonly copiesMax: number | undefined;
   /**
-   * The steps of another system, usually the original. The search gives up at the first step that this other system
-   * doesn't have.
+   * The steps of another system, usually the original. The search gives up at the first step that
+   * this other system doesn't have.
    */
   readonly within?: ChartProgress;
 }
 
 /**
- * Finds all steps of a system's charts within its constraint, and the chart states and context values that they reach.
+ * Finds all steps of a system's charts within its constraint, and the chart states and context
+ * values that they reach.
  *
- * @returns Undefined if there are too many states, or a step that the system given as `within` doesn't have.
+ * @returns Undefined if there are too many states, or a step that the system given as `within`
+ *   doesn't have.
  *
  * Cost: one expansion of each reachable state.
  */
@@ -98,8 +111,9 @@ export function* progressOf(
 }
 
 /**
- * The chart states and context values that the original reaches and a mutant doesn't. The best goal for a new
- * `reachable` property comes first: chart states before values, and those reached late before those reached early.
+ * The chart states and context values that the original reaches and a mutant doesn't. The best goal
+ * for a new `reachable` property comes first: chart states before values, and those reached late
+ * before those reached early.
  */
 export function unreachedBy(mutant: ChartProgress, original: ChartProgress): readonly Milestone[] {
   return [...original.milestones]
@@ -128,7 +142,9 @@ function isLiteral(value: unknown): value is string | number | boolean | null {
   return value === null || ['string', 'boolean'].includes(typeof value) || Number.isFinite(value);
 }
 
-/** The paths to the active leaf states in an XState state value, such as `['working', 'voting']`. */
+/**
+ * The paths to the active leaf states in an XState state value, such as `['working', 'voting']`.
+ */
 function pathsIn(active: unknown): readonly (readonly string[])[] {
   if (!isRecord(active)) return [[String(active)]];
   return Object.entries(active).flatMap(([key, inside]) => {

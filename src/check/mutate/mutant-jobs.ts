@@ -1,6 +1,6 @@
 /**
- * Lets a worker process check a mutant. Charts and properties are code and can't be sent, so the worker builds them
- * itself.
+ * Lets a worker process check a mutant. Charts and properties are code and can't be sent, so the
+ * worker builds them itself.
  */
 import type { Pausable } from '../../engine/explore/pausable.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
@@ -25,7 +25,8 @@ export interface MutantQuestion {
 }
 
 /**
- * A `MutantQuestion` as plain data that can be sent to a worker. Without a mutant, the worker only checks the original.
+ * A `MutantQuestion` as plain data that can be sent to a worker. Without a mutant, the worker only
+ * checks the original.
  */
 export interface MutantTask extends Omit<MutantQuestion, 'mutant'> {
   readonly size: string | undefined;
@@ -54,8 +55,8 @@ export async function inSlices<Result>(
 }
 
 /**
- * Creates the function with which a worker checks mutants. The function caches the check of the unchanged model, for
- * the size that was last asked for.
+ * Creates the function with which a worker checks mutants. The function caches the check of the
+ * unchanged model, for the size that was last asked for.
  */
 export function mutantJudge(
   protocol: Protocol,
@@ -80,7 +81,8 @@ export function mutantJudge(
     const mutant = mutants.find(
       ({ name, says }) => name === task.mutant?.name && says === task.mutant.says,
     );
-    // A worker has less memory, so its search of the original may have ended early. It then can't judge the mutant.
+    // A worker has less memory, so its search of the original may have ended early. It then can't
+    // judge the mutant.
     if (mutant === undefined || original.result.ending !== 'complete') return undefined;
     const work = original.judge(
       { ...mutant, allowed: task.mutant?.allowed },
@@ -94,8 +96,8 @@ export function mutantJudge(
 }
 
 /**
- * Replaces the model in a trace that a worker sends: the plain data of the model, and what the receiver needs to
- * restore its code.
+ * Replaces the model in a trace that a worker sends: the plain data of the model, and what the
+ * receiver needs to restore its code.
  */
 interface SentModel {
   readonly data: Partial<Model>;
@@ -104,8 +106,8 @@ interface SentModel {
 }
 
 /**
- * Converts a mutant's outcome to plain data for the main process. Undefined if the outcome is an error, or has a trace
- * whose model has code that the main process can't restore.
+ * Converts a mutant's outcome to plain data for the main process. Undefined if the outcome is an
+ * error, or has a trace whose model has code that the main process can't restore.
  */
 function toSend(judged: Judged, original: Original, { role }: Mutant): Judged | undefined {
   const own = original.model;
@@ -128,7 +130,10 @@ function toSend(judged: Judged, original: Original, { role }: Mutant): Judged | 
   return isKnown ? sent : undefined;
 }
 
-/** Restores the models, with their charts and properties, in the traces of an outcome that a worker has sent. */
+/**
+ * Restores the models, with their charts and properties, in the traces of an outcome that a worker
+ * has sent.
+ */
 export function received(judged: Judged, { model: own }: Original, mutant: Mutant): Judged {
   return withModels(judged, (model) => {
     const { data, properties, isMutated } = model as unknown as SentModel;

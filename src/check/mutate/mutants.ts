@@ -10,17 +10,27 @@ import { expressionsOf } from '../../protocol/send.ts';
 
 /** A protocol with a change in one place. */
 export interface Mutant {
-  /** The name for `--mutant` and `survivors`: `participant:working.voting.on.chooseYes:without-logYes`. */
+  /**
+   * The name for `--mutant` and `survivors`:
+   * `participant:working.voting.on.chooseYes:without-logYes`.
+   */
   readonly name: string;
   /** The role whose chart or durable data is changed. */
   readonly role: string;
-  /** The change: a guard is forced to true or false, or an action, a transition, a timer or a durable key is removed. */
+  /**
+   * The change: a guard is forced to true or false, or an action, a transition, a timer or a
+   * durable key is removed.
+   */
   readonly kind: MutantKind;
-  /** The change in the words of the chart: `action logYes removed (transition on chooseYes in working.voting)`. */
+  /**
+   * The change in the words of the chart:
+   * `action logYes removed (transition on chooseYes in working.voting)`.
+   */
   readonly says: string;
   /**
-   * The state or transition that is changed, as the coverage report names it. Undefined for the chart's root state, and
-   * for a change that isn't in a single state or transition, such as a forgotten durable key.
+   * The state or transition that is changed, as the coverage report names it. Undefined for the
+   * chart's root state, and for a change that isn't in a single state or transition, such as a
+   * forgotten durable key.
    */
   readonly part: string | undefined;
   /** The change of the role's chart, as a mutation declares it. */
@@ -34,10 +44,11 @@ export type MutantKind =
   'guard true' | 'guard false' | 'action' | 'transition' | 'timer' | 'durable';
 
 /**
- * Lists the mutants of each role that has a process, in the order of its chart. Monitors are properties, and stay as
- * they are. So do the machines that a chart invokes or spawns.
+ * Lists the mutants of each role that has a process, in the order of its chart. Monitors are
+ * properties, and stay as they are. So do the machines that a chart invokes or spawns.
  *
- * A transition with a guard isn't left out, because that is the same as a guard that is always false.
+ * A transition with a guard isn't left out, because that is the same as a guard that is always
+ * false.
  *
  * Source: DeMillo, Lipton & Sayward, "Hints on Test Data Selection", 1978 (mutation testing).
  */
@@ -95,14 +106,21 @@ function numbered(texts: readonly string[], add: (text: string, count: number) =
 }
 
 /**
- * A location in the XState configuration of a state that a mutant can change, such as its `entry` or one transition.
+ * A location in the XState configuration of a state that a mutant can change, such as its `entry`
+ * or one transition.
  */
 interface Place {
   readonly node: AnyStateNode;
-  /** The keys that lead from the state's configuration to this location, such as `['on', 'prepare', 0]`. */
+  /**
+   * The keys that lead from the state's configuration to this location, such as
+   * `['on', 'prepare', 0]`.
+   */
   readonly keys: readonly (string | number)[];
   readonly part: string | undefined;
-  /** Says when the code at this location runs: `transition on prepare in waiting`, `on entering committed`. */
+  /**
+   * Says when the code at this location runs: `transition on prepare in waiting`,
+   * `on entering committed`.
+   */
   readonly when: string;
 }
 
@@ -199,8 +217,8 @@ function withConstantGuard(place: Place, guard: string): readonly Change[] {
 }
 
 /**
- * One mutant for each action in `written`, which removes that action. `key` names the field of `place` that holds the
- * actions, unless `place` is the list of actions itself.
+ * One mutant for each action in `written`, which removes that action. `key` names the field of
+ * `place` that holds the actions, unless `place` is the list of actions itself.
  */
 function withoutActions(place: Place, written: unknown, key?: string): readonly Change[] {
   return listOf(written).map((action, index) => {
@@ -216,8 +234,8 @@ function withoutActions(place: Place, written: unknown, key?: string): readonly 
 }
 
 function actionText(action: unknown): string {
-  // For `send`, `reply` and `broadcast`, the action's code is Faultline's own. So describe the action by its message,
-  // which the user has written.
+  // For `send`, `reply` and `broadcast`, the action's code is Faultline's own. So describe the
+  // action by its message, which the user has written.
   const { event = action } = action as { readonly event?: unknown };
   const message = typeof event === 'function' ? expressionsOf(event)?.at(-1) : undefined;
   if (message === undefined) return effectText(action, codeText);
@@ -226,8 +244,8 @@ function actionText(action: unknown): string {
 }
 
 /**
- * The mutant that merges `value` into a location of the chart, or removes that location if there is no value. `word`
- * ends the mutant's name.
+ * The mutant that merges `value` into a location of the chart, or removes that location if there is
+ * no value. `word` ends the mutant's name.
  */
 function changeAt(
   place: Place,
@@ -245,8 +263,9 @@ function changeAt(
 }
 
 /**
- * The mutants that force a named guard inside `and([…])` or `or([…])` to true or false. They replace the guard's
- * implementation, because a change to the chart's configuration can't reach inside such a combined guard.
+ * The mutants that force a named guard inside `and([…])` or `or([…])` to true or false. They
+ * replace the guard's implementation, because a change to the chart's configuration can't reach
+ * inside such a combined guard.
  */
 function changesOfOperands(chart: AnyStateMachine): readonly Change[] {
   const names = new Set<string>();

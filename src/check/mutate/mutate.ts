@@ -21,13 +21,14 @@ import { Original, type Judged, type MutantOutcome, type SearchLimits } from './
 import { withProbedHorizon } from '../../engine/system/time/clock-probe.ts';
 
 /**
- * Tests the properties of a protocol: changes its charts in one place at a time, and checks each of these mutants until
- * its first violation. A mutant that survives with another behavior shows a property that may be missing.
+ * Tests the properties of a protocol: changes its charts in one place at a time, and checks each of
+ * these mutants until its first violation. A mutant that survives with another behavior shows a
+ * property that may be missing.
  *
  * @param options - Without a size or parameters, it starts at the protocol's first size.
  * @returns The result. If `options.signal` interrupts the run, the result so far.
- * @throws FaultlineError `FL1xx` for an invalid option, `FL410` if no property could catch a mutant or a mutant is
- * unknown; SpecError for an error in the protocol itself.
+ * @throws FaultlineError `FL1xx` for an invalid option, `FL410` if no property could catch a mutant
+ *   or a mutant is unknown; SpecError for an error in the protocol itself.
  *
  * @example
  * const { mutants } = await mutate(twoPhaseCommit, { size: 'tiny' });
@@ -58,19 +59,22 @@ export interface MutateOptions
   /** The names of the mutants to check. By default, all. */
   readonly mutants?: readonly string[] | undefined;
   /**
-   * The sizes at which survivors are tried again, in order. By default none or, with `isOutOfTime`, those that are
-   * declared after the first size.
+   * The sizes at which survivors are tried again, in order. By default none or, with `isOutOfTime`,
+   * those that are declared after the first size.
    */
   readonly retrySizes?: readonly string[] | undefined;
   /**
-   * Called regularly once survivors are being checked again at further sizes. If it returns true, these further checks
-   * end.
+   * Called regularly once survivors are being checked again at further sizes. If it returns true,
+   * these further checks end.
    */
   readonly isOutOfTime?: (() => boolean) | undefined;
 }
 
 interface RetryingOptions extends MutateOptions {
-  /** The work for all further sizes together, in the unit of `workOf`. Unlike time, it gives the same result each time. */
+  /**
+   * The work for all further sizes together, in the unit of `workOf`. Unlike time, it gives the
+   * same result each time.
+   */
   readonly retryWork?: number | undefined;
 }
 
@@ -95,8 +99,8 @@ const optionKeys: Keys<MutateOptions> = {
 /** The progress of {@link mutate}. */
 export interface MutateProgress {
   /**
-   * What is being checked: the protocol itself, its mutants, or whether a property that has caught no mutant would
-   * catch one if the search went on after the first violation.
+   * What is being checked: the protocol itself, its mutants, or whether a property that has caught
+   * no mutant would catch one if the search went on after the first violation.
    */
   readonly task: 'original' | 'mutants' | 'properties';
   readonly size: string | undefined;
@@ -114,27 +118,34 @@ export interface MutateResult {
   /** The unchanged model at the first size that was checked. */
   readonly model: Model;
   /**
-   * The check of the unchanged model. Undefined if it was interrupted. Mutants are only checked if this check is
-   * complete.
+   * The check of the unchanged model. Undefined if it was interrupted. Mutants are only checked if
+   * this check is complete.
    */
   readonly original: (SearchResult & Pick<CheckResult, 'verdict' | 'offer'>) | undefined;
   readonly mutants: readonly MutantResult[];
   /**
-   * For each property that holds in the unchanged protocol, how many mutants it has caught. Other properties can't
-   * catch any.
+   * For each property that holds in the unchanged protocol, how many mutants it has caught. Other
+   * properties can't catch any.
    */
   readonly properties: readonly PropertyCatches[];
   /**
-   * One entry for each further size at which surviving mutants were checked again. Empty if there was nothing to retry.
+   * One entry for each further size at which surviving mutants were checked again. Empty if there
+   * was nothing to retry.
    */
   readonly retries: readonly Retry[];
-  /** How many local steps the searches of mutants have reused from earlier searches, instead of computing them. */
+  /**
+   * How many local steps the searches of mutants have reused from earlier searches, instead of
+   * computing them.
+   */
   readonly stepsReused: number;
-  /** Present if survivors were only compared with the original up to this many copies of each message. @internal */
+  /**
+   * Present if survivors were only compared with the original up to this many copies of each
+   * message. @internal
+   */
   readonly comparedCopiesMax?: number | undefined;
   /**
-   * Survivors were compared with the original only in runs with at most this many counted steps, such as 6 timeouts and
-   * stimuli. Undefined if the length of these runs wasn't limited.
+   * Survivors were compared with the original only in runs with at most this many counted steps,
+   * such as 6 timeouts and stimuli. Undefined if the length of these runs wasn't limited.
    */
   readonly comparedRunsMax?: number | undefined;
   /** Whether `mutate` has finished, or was interrupted. */
@@ -147,12 +158,16 @@ export interface MutantResult extends Mutant {
   /** The unchanged model, at the size at which the mutant had this outcome. */
   readonly model: Model;
   /**
-   * The number of distinct states that the mutant's search found. 0 if no search was needed, or it ended with an error.
+   * The number of distinct states that the mutant's search found. 0 if no search was needed, or it
+   * ended with an error.
    */
   readonly states: number;
   /** The further sizes at which the mutant was checked again, and also survived. */
   readonly survived: readonly string[];
-  /** The declared reason why this mutant is allowed to survive, if the protocol lists it in `survivors`. */
+  /**
+   * The declared reason why this mutant is allowed to survive, if the protocol lists it in
+   * `survivors`.
+   */
   readonly allowed: string | undefined;
 }
 
@@ -161,11 +176,14 @@ export interface PropertyCatches {
   /** The name of the property. */
   readonly name: string;
   /**
-   * The number of mutants that are known to violate the property. More may do so, because a search ends at its first
-   * violation.
+   * The number of mutants that are known to violate the property. More may do so, because a search
+   * ends at its first violation.
    */
   readonly caught: number;
-  /** If the property has caught no mutant: the number of mutants for which it stayed undecided. Otherwise 0. */
+  /**
+   * If the property has caught no mutant: the number of mutants for which it stayed undecided.
+   * Otherwise 0.
+   */
   readonly undecided: number;
 }
 
@@ -174,9 +192,13 @@ export interface Retry {
   readonly size: string;
   /** The number of mutants that no earlier size had caught. */
   readonly waiting: number;
-  /** How many of the mutants that no earlier size had caught were checked to the end at this size. */
+  /**
+   * How many of the mutants that no earlier size had caught were checked to the end at this size.
+   */
   readonly tried: number;
-  /** Why some uncaught mutants weren't checked to the end at this size, such as `the time was up`. */
+  /**
+   * Why some uncaught mutants weren't checked to the end at this size, such as `the time was up`.
+   */
   readonly why: string | undefined;
 }
 
@@ -278,8 +300,9 @@ class MutateRun {
   }
 
   /**
-   * Checks the caught mutants against the properties that have caught none. A search ends at its first violation, which
-   * can hide that another property would catch the mutant, too. Returns whether it got to the end.
+   * Checks the caught mutants against the properties that have caught none. A search ends at its
+   * first violation, which can hide that another property would catch the mutant, too. Returns
+   * whether it got to the end.
    */
   async #findFurtherCatches(original: Original): Promise<boolean> {
     const caught = this.#entries.filter(({ result }) => result.outcome.kind === 'caught');
@@ -288,8 +311,9 @@ class MutateRun {
       Entry,
       { idle: readonly string[]; judgment: PendingResult<Judged | undefined> }
     >();
-    // Start all remaining mutants at once, each against the properties that have caught nothing so far. If an earlier
-    // mutant is then caught by one of these, the later ones restart without that property.
+    // Start all remaining mutants at once, each against the properties that have caught nothing so
+    // far. If an earlier mutant is then caught by one of these, the later ones restart without that
+    // property.
     const startAll = (entries: readonly Entry[]) => {
       for (const entry of entries) {
         const idle = idleIn(entry);
@@ -317,8 +341,8 @@ class MutateRun {
   }
 
   /**
-   * Checks the survivors again at the further sizes, and the mutants whose search was cut off. Returns whether it got
-   * to the end.
+   * Checks the survivors again at the further sizes, and the mutants whose search was cut off.
+   * Returns whether it got to the end.
    */
   async retry(): Promise<boolean> {
     const tried = [this.#model.parameters];
@@ -346,7 +370,8 @@ class MutateRun {
   }
 
   /**
-   * Checks the uncaught mutants at one further size, and counts them in `retry`. Returns false if it was stopped early.
+   * Checks the uncaught mutants at one further size, and counts them in `retry`. Returns false if
+   * it was stopped early.
    */
   async #retryAt(
     model: Model,
@@ -369,11 +394,11 @@ class MutateRun {
         retry.why = 'no property holds there';
         return true;
       }
-      // List the mutants anew at this size. A chart can depend on the parameters, so the same change may be at another
-      // position, or missing.
+      // List the mutants anew at this size. A chart can depend on the parameters, so the same
+      // change may be at another position, or missing.
       const mutants = mutantsOf(model);
-      // Start with the mutants that are known to behave differently from the original. They are the likeliest to
-      // violate a property, and needn't be compared with the original again.
+      // Start with the mutants that are known to behave differently from the original. They are the
+      // likeliest to violate a property, and needn't be compared with the original again.
       const differs = ({ result }: Entry) => Number(result.outcome.kind === 'unnoticed');
       const ordered = waiting.toSorted((one, other) => differs(other) - differs(one));
       const started = ordered.map((entry) => {
@@ -391,7 +416,8 @@ class MutateRun {
           continue;
         }
         const judged = await judgment!();
-        // Workers may be ahead, but the mutants are paid for in order, as if one process checked them.
+        // Workers may be ahead, but the mutants are paid for in order, as if one process checked
+        // them.
         this.#retryWorkLeft -= judged?.work ?? 0;
         if (judged === undefined || this.#retryWorkLeft < 0) return false;
         if (judged.outcome.kind === 'cut off') retry.why = 'the search was cut off';
@@ -414,7 +440,8 @@ class MutateRun {
   }
 
   /**
-   * Checks the unchanged model. Each worker checks it too, because the computed steps can't be sent between processes.
+   * Checks the unchanged model. Each worker checks it too, because the computed steps can't be sent
+   * between processes.
    */
   async #checkOriginal(
     model: Model,
@@ -448,7 +475,8 @@ class MutateRun {
       stop,
     });
     return async () => {
-      // Report progress here, because a mutant that needs no search, or runs in a worker, never pauses in this process.
+      // Report progress here, because a mutant that needs no search, or runs in a worker, never
+      // pauses in this process.
       await betweenSlices(0, this.#slices(stop));
       const judged = await judgment();
       this.#stepsReused += judged?.stepsReused ?? 0;
@@ -488,10 +516,15 @@ class MutateRun {
   }
 }
 
-/** The outcome to report for a surviving mutant if the caller doesn't need to know in which way it survives. */
+/**
+ * The outcome to report for a surviving mutant if the caller doesn't need to know in which way it
+ * survives.
+ */
 const passes: MutantOutcome = { kind: 'unchanged' };
 
-/** The outcomes of a mutant that a larger size may replace, from the least informative to the most. */
+/**
+ * The outcomes of a mutant that a larger size may replace, from the least informative to the most.
+ */
 const weakestFirst: readonly MutantOutcome['kind'][] = [
   'unexercised',
   'unchanged',
@@ -500,15 +533,18 @@ const weakestFirst: readonly MutantOutcome['kind'][] = [
 ];
 
 /**
- * What to check for a mutant at a further size. If the mutant is known to differ from the original, or its search was
- * cut off, its runs aren't compared with the original's again.
+ * What to check for a mutant at a further size. If the mutant is known to differ from the original,
+ * or its search was cut off, its runs aren't compared with the original's again.
  */
 function retryOf({ result: { outcome, allowed } }: Entry, mutant: Mutant): MutantQuestion {
   const isCompared = outcome.kind === 'unnoticed' || outcome.kind === 'cut off';
   return { mutant: { ...mutant, allowed }, survives: isCompared ? passes : undefined };
 }
 
-/** Records a mutant's outcome at a further size, if that outcome is more informative than the earlier one. */
+/**
+ * Records a mutant's outcome at a further size, if that outcome is more informative than the
+ * earlier one.
+ */
 function noteRetry(entry: Entry, judged: Judged, mutant: Mutant, model: Model): void {
   const rank = weakestFirst.indexOf(judged.outcome.kind);
   if (rank < 0 || rank > weakestFirst.indexOf(entry.result.outcome.kind))

@@ -8,8 +8,8 @@ import type { Milestone } from './milestones.ts';
 /**
  * Writes a mutant as TypeScript for the `mutations` of its protocol. It needs no imports.
  *
- * A mutation has to name the property that it violates. For a mutant that isn't caught, the entry names the first
- * property and says so in a comment.
+ * A mutation has to name the property that it violates. For a mutant that isn't caught, the entry
+ * names the first property and says so in a comment.
  */
 export function mutationEntry(mutant: MutantResult): string {
   const { role, says, outcome, model, chart, durable } = mutant;
@@ -36,8 +36,8 @@ export function mutationName({ name }: Pick<MutantResult, 'name'>): string {
 }
 
 /**
- * Writes a property that fails if a process's chart state or context value (a `Milestone`) can't be reached, as
- * TypeScript for the `properties` of a protocol.
+ * Writes a property that fails if a process's chart state or context value (a `Milestone`) can't be
+ * reached, as TypeScript for the `properties` of a protocol.
  */
 export function milestoneProperty(milestone: Milestone): string {
   const process = `view.process(${codeOf(milestone.process)})`;
@@ -58,7 +58,8 @@ export function milestoneProperty(milestone: Milestone): string {
 }
 
 /**
- * Describes a chart state or context value without naming its process: `working.done`, `count = 3`, `log.length = 2`.
+ * Describes a chart state or context value without naming its process: `working.done`, `count = 3`,
+ * `log.length = 2`.
  */
 export function milestoneText(milestone: Milestone): string {
   if (milestone.kind === 'state') return milestone.path.join('.');
@@ -66,7 +67,10 @@ export function milestoneText(milestone: Milestone): string {
   return `${key}${kind === 'value' ? '' : `.${kind}`} = ${JSON.stringify(value)}`;
 }
 
-/** The parameters, network, faults and time of a model, each only if it differs from the protocol's defaults. */
+/**
+ * The parameters, network, faults and time of a model, each only if it differs from the protocol's
+ * defaults.
+ */
 function choicesOf({ protocol, parameters, network, faults, time }: Model) {
   const changed = Object.entries(parameters).filter(
     ([name, value]) => value !== protocol.parameters[name]!.default,

@@ -1,12 +1,13 @@
 /**
- * The table of searches for callers that run on Node. It is a module of its own, so that the lab doesn't load zones.
+ * The table of searches for callers that run on Node. It is a module of its own, so that the lab
+ * doesn't load zones.
  */
 import { zonesPolicy } from './policies/zones.ts';
 import { portablePolicies } from './portable-policies.ts';
 import type { SearchPolicy } from './search-policy.ts';
 
 /**
- * The policies of all searches. Each policy says when its search is due. Of searches that are due at once, those of
- * earlier rows start first, and end last.
+ * The policies of all searches. Each policy says when its search is due. Of searches that are due
+ * at once, those of earlier rows start first, and end last.
  */
 export const allPolicies: readonly SearchPolicy[] = [zonesPolicy, ...portablePolicies];

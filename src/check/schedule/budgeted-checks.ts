@@ -1,6 +1,6 @@
 /**
- * Checks a model that keeps growing with ever higher budgets. A model with budgets is an ordinary model, so each of
- * these checks has a schedule of its own, with the usual provers.
+ * Checks a model that keeps growing with ever higher budgets. A model with budgets is an ordinary
+ * model, so each of these checks has a schedule of its own, with the usual provers.
  */
 import type { Pausable } from '../../engine/explore/pausable.ts';
 import type { CheckProgress, CutOff, PropertyResult } from '../../engine/verdict/verdict.ts';
@@ -29,16 +29,21 @@ import type { SearchPolicy } from './search-policy.ts';
 import { workLimits } from './work-limits.ts';
 
 /**
- * In a timed model, an extra check with this many times the budget visits its short runs. A
- * bug may need one process to repeat a stimulus more often than a full check can allow all processes to. No other
- * search would find such a bug if it lies between two ticks.
+ * In a timed model, an extra check with this many times the budget visits its short runs. A bug may
+ * need one process to repeat a stimulus more often than a full check can allow all processes to. No
+ * other search would find such a bug if it lies between two ticks.
  */
 const shortRunsFactor = 4;
 /** The work that a check needs apart from its searches, such as for its tables and its result. */
 const setupWork = 30_000;
-/** The check with the next higher budget is expected to take at least this many times the work of the last check. */
+/**
+ * The check with the next higher budget is expected to take at least this many times the work of
+ * the last check.
+ */
 const growthFactorMin = 1.5;
-/** The budget keeps doubling while that multiplies the work of the searches by at most this factor. */
+/**
+ * The budget keeps doubling while that multiplies the work of the searches by at most this factor.
+ */
 const cheapFactor = 4;
 
 /** How a check with budgets has ended. */
@@ -54,8 +59,9 @@ interface Completed extends CompletedBudgets {
 }
 
 /**
- * Looks for stimuli and timers ("sources") whose budgets make an infinite model finite. It tries sets of sources with a
- * budget of 1. With the first set that stops the growth, it raises the budget for as long as it gets turns.
+ * Looks for stimuli and timers ("sources") whose budgets make an infinite model finite. It tries
+ * sets of sources with a budget of 1. With the first set that stops the growth, it raises the
+ * budget for as long as it gets turns.
  */
 export class BudgetedChecks implements SlicedSearch {
   work = 0;
@@ -65,19 +71,24 @@ export class BudgetedChecks implements SlicedSearch {
   readonly #ledger: CheckLedger;
   readonly #mayOffer: () => boolean;
   readonly #rest: Pausable<void>;
-  /** The counterexamples and witnesses that the checks with budgets have found, and their unconfirmed violations. */
+  /**
+   * The counterexamples and witnesses that the checks with budgets have found, and their
+   * unconfirmed violations.
+   */
   #findings: Ledger = [];
   #completed: Completed | undefined;
   #running: CheckLedger | undefined;
   #progress = noProgress;
   /**
-   * The work of the extra check with a much higher budget. It doesn't count toward the limits for raising the budget.
+   * The work of the extra check with a much higher budget. It doesn't count toward the limits for
+   * raising the budget.
    */
   #shortRunsWork = 0;
   #shortRunsStart: number | undefined;
 
   /**
-   * @param mayOffer - Whether the model still seems to keep growing, so that an offer of budgets is the best result.
+   * @param mayOffer - Whether the model still seems to keep growing, so that an offer of budgets is
+   *   the best result.
    */
   constructor(ledger: CheckLedger, mayOffer: () => boolean) {
     this.#ledger = ledger;
@@ -106,8 +117,9 @@ export class BudgetedChecks implements SlicedSearch {
       const ending = yield* this.#raiseBudget(sources);
       if (ending.kind === 'checked' || this.#completed?.coversAll === true) return;
       if (ending.kind === 'grows') {
-        // The model still grows although these stimuli and timers have budgets, so discard the last completed check
-        // with them. Its result would advise a higher budget, which no check can finish.
+        // The model still grows although these stimuli and timers have budgets, so discard the last
+        // completed check with them. Its result would advise a higher budget, which no check can
+        // finish.
         this.#completed = undefined;
         choice.addRun(ending.growth.sources(), sources);
       }
@@ -115,8 +127,9 @@ export class BudgetedChecks implements SlicedSearch {
   }
 
   /**
-   * Checks the model again and again, with a budget for some stimuli and timers that rises from 1. It doubles while
-   * that is cheap, and then rises by a quarter. Returns how the last check has ended.
+   * Checks the model again and again, with a budget for some stimuli and timers that rises from 1.
+   * It doubles while that is cheap, and then rises by a quarter. Returns how the last check has
+   * ended.
    */
   *#raiseBudget(sources: readonly GrowthSource[]): Pausable<Ending> {
     let lastWork: number | undefined;
@@ -204,13 +217,15 @@ export class BudgetedChecks implements SlicedSearch {
       ...listBudgets(model.budgets),
       ...sources.map(({ role, name }) => ({ role, name, max })),
     ]);
-    // A check with budgets leaves random walks and the search `cheapest` to the outer check that has started it. With a
-    // budget of 1, it also skips further grids, which would only delay the choice of the stimuli and timers to limit.
+    // A check with budgets leaves random walks and the search `cheapest` to the outer check that
+    // has started it. With a budget of 1, it also skips further grids, which would only delay the
+    // choice of the stimuli and timers to limit.
     const isUsed = (policy: SearchPolicy) =>
       !['budgets', 'cheapest', 'walks'].includes(policy.name) &&
       (max > 1 || policy !== gridsPolicy);
-    // If the zone search has decided the model with the last budget, it starts at once with the next budget. It doesn't
-    // if the protocol has a constraint, because zones would look beyond that constraint.
+    // If the zone search has decided the model with the last budget, it starts at once with the
+    // next budget. It doesn't if the protocol has a constraint, because zones would look beyond
+    // that constraint.
     const byZones = this.#completed?.scopes.every(({ by }) => by === 'zones') === true;
     const prefersZones = byZones && open.length > 0 && model.protocol.constraint === undefined;
     return new Scheduler(
@@ -229,8 +244,8 @@ export class BudgetedChecks implements SlicedSearch {
   }
 
   /**
-   * Keeps the traces that one check with budgets has found. Returns whether one is a violation that ends the outer
-   * check.
+   * Keeps the traces that one check with budgets has found. Returns whether one is a violation that
+   * ends the outer check.
    */
   #noteFindings({ ledger = [], properties, model }: CheckOutcome): boolean {
     const entries = properties.flatMap(
@@ -259,7 +274,8 @@ export class BudgetedChecks implements SlicedSearch {
   }
 
   outcome(): SearchOutcome | undefined {
-    // Closing the generator makes the running check hand over its counterexamples, and free its states.
+    // Closing the generator makes the running check hand over its counterexamples, and free its
+    // states.
     if (this.#running !== undefined) this.#rest.return();
     if (this.#completed === undefined || !this.#mayOffer()) return undefined;
     const { outcome, scopes } = this.#completed;
@@ -285,8 +301,8 @@ function growthOf(ledger: CheckLedger): ConfirmedGrowth | undefined {
 }
 
 /**
- * The counterexamples and witnesses among some entries. None counts as shortest, since higher budgets may allow a
- * shorter one.
+ * The counterexamples and witnesses among some entries. None counts as shortest, since higher
+ * budgets may allow a shorter one.
  */
 function runsIn(entries: Ledger): readonly FoundRun[] {
   return ofKind(entries, 'run').map((run) => ({ ...run, isShortest: false }));
@@ -303,8 +319,8 @@ function scopesIn({ ledger = [], properties }: CheckOutcome): readonly NoRun[] {
 }
 
 /**
- * Whether the result with a higher budget (`scopes`) is weaker than the `earlier` one: some property no longer holds,
- * or only holds with a further limit, such as a grid.
+ * Whether the result with a higher budget (`scopes`) is weaker than the `earlier` one: some
+ * property no longer holds, or only holds with a further limit, such as a grid.
  */
 function isWeaker(scopes: readonly NoRun[], earlier: readonly NoRun[]): boolean {
   return earlier.some(({ property, within }) => {
@@ -314,8 +330,8 @@ function isWeaker(scopes: readonly NoRun[], earlier: readonly NoRun[]): boolean 
 }
 
 /**
- * The budgets may cut off a run before it reaches its liveness goal. This marks that run as a suspect in the result, so
- * that the climb continues it without budgets and looks for a livelock.
+ * The budgets may cut off a run before it reaches its liveness goal. This marks that run as a
+ * suspect in the result, so that the climb continues it without budgets and looks for a livelock.
  */
 function withSuspects(result: PropertyResult): PropertyResult {
   if (result.cutOff === undefined || result.scope === undefined) return result;

@@ -1,4 +1,7 @@
-/** The state of a running check. Each policy reads it to decide whether its search is due, and which share it gets. */
+/**
+ * The state of a running check. Each policy reads it to decide whether its search is due, and which
+ * share it gets.
+ */
 import type { FaultlineError } from '../../base/errors.ts';
 import type { SharedSteps } from '../../engine/system/shared-steps.ts';
 import { endsSearch, type Scope } from '../../engine/verdict/verdict.ts';
@@ -21,7 +24,10 @@ import {
 import type { GridDirection, Timing, Variant } from './variant.ts';
 import { workLimits } from './work-limits.ts';
 
-/** All that a running check knows: its variants, its searches, their entries and facts, and what follows from these. */
+/**
+ * All that a running check knows: its variants, its searches, their entries and facts, and what
+ * follows from these.
+ */
 export class CheckLedger {
   readonly model: Model;
   readonly options: AsyncCheckOptions;
@@ -31,22 +37,31 @@ export class CheckLedger {
   readonly variants: Variant[] = [];
   /** Every search that has been due, in the order in which they became due. */
   readonly searches: ScheduledSearch[] = [];
-  /** The transitions that any search has taken, and the longest delay, such as a timeout, that any search has met. */
+  /**
+   * The transitions that any search has taken, and the longest delay, such as a timeout, that any
+   * search has met.
+   */
   readonly reached: Reached;
-  /** The table of searches, as `settings.policies` gives it. Empty until the check needs more than its first search. */
+  /**
+   * The table of searches, as `settings.policies` gives it. Empty until the check needs more than
+   * its first search.
+   */
   policies: readonly SearchPolicy[] = [];
-  /** The local steps that the searches share, so that each is computed once. Undefined while no search needs that. */
+  /**
+   * The local steps that the searches share, so that each is computed once. Undefined while no
+   * search needs that.
+   */
   steps: SharedSteps | undefined;
   /** The limit or the interrupt by which the caller has stopped the whole check. */
   stop: EarlyEnding | undefined;
   /**
-   * An error in the spec that a search other than the check's first search has met. The check throws it at the end,
-   * unless the first search stops at a violation before it reaches the error.
+   * An error in the spec that a search other than the check's first search has met. The check
+   * throws it at the end, unless the first search stops at a violation before it reaches the error.
    */
   error: FaultlineError | undefined;
   /**
-   * The error that a chart has used a delay that isn't a multiple of the tick. Once it is set, only the searches that
-   * need no ticks, such as zones, go on.
+   * The error that a chart has used a delay that isn't a multiple of the tick. Once it is set, only
+   * the searches that need no ticks, such as zones, go on.
    */
   oddDelay: FaultlineError | undefined;
 
@@ -59,7 +74,9 @@ export class CheckLedger {
     this.steps = settings.steps;
   }
 
-  /** Whether the table of searches includes zones. The lab's table doesn't, because zones need Node. */
+  /**
+   * Whether the table of searches includes zones. The lab's table doesn't, because zones need Node.
+   */
   get hasZones(): boolean {
     return this.policies.some(({ name }) => name === 'zones');
   }
@@ -69,24 +86,35 @@ export class CheckLedger {
     return this.variants.findLast(({ timing }) => timings.includes(timing));
   }
 
-  /** The variant that the check's options describe. If the code reads the clock, Faultline has given it a horizon. */
+  /**
+   * The variant that the check's options describe. If the code reads the clock, Faultline has given
+   * it a horizon.
+   */
   get primary(): Variant {
     return this.last('declared', 'horizon')!;
   }
 
-  /** The variants so far whose grids improve in one direction, such as ever shorter ticks, except replaced ones. */
+  /**
+   * The variants so far whose grids improve in one direction, such as ever shorter ticks, except
+   * replaced ones.
+   */
   gridsOf(direction: GridDirection): readonly Variant[] {
     const { variants } = this;
     const isReplaced = (variant: Variant) => variants.some(({ replaces }) => replaces === variant);
     return variants.filter((variant) => variant.timing === direction && !isReplaced(variant));
   }
 
-  /** Whether the code has read the clock in a model without a declared horizon, so that Faultline has chosen one. */
+  /**
+   * Whether the code has read the clock in a model without a declared horizon, so that Faultline
+   * has chosen one.
+   */
   get readsClock(): boolean {
     return this.primary.timing === 'horizon';
   }
 
-  /** The fact of one kind about the model, from the newest search that has found out such a fact. */
+  /**
+   * The fact of one kind about the model, from the newest search that has found out such a fact.
+   */
   fact<Kind extends ModelFact['kind']>(kind: Kind): FactOf<Kind> | undefined {
     return this.searches.findLast((search) => search.knows(kind))?.fact(kind);
   }
@@ -96,7 +124,10 @@ export class CheckLedger {
     return this.searches.some((search) => search.knows(kind));
   }
 
-  /** The work done on the variants that treat time as `timing` says, or else the work of the whole check. */
+  /**
+   * The work done on the variants that treat time as `timing` says, or else the work of the whole
+   * check.
+   */
   work(timing?: Timing): number {
     const some = this.searches.filter(({ variant }) => !timing || variant.timing === timing);
     return some.reduce((sum, { work }) => sum + work, 0);
@@ -107,14 +138,17 @@ export class CheckLedger {
     return this.searches.some(({ state, share }) => state === 'running' && share === shares.lead);
   }
 
-  /** Whether no open property has a counterexample or is undecided within the budgets that the check has chosen. */
+  /**
+   * Whether no open property has a counterexample or is undecided within the budgets that the check
+   * has chosen.
+   */
   get isCoveredInBudgets(): boolean {
     return this.fact('completed budgets')?.coversAll === true;
   }
 
   /**
-   * The entries from which the verdicts are derived: those of the searches, and a `stopped` entry for each variant that
-   * a limit has cut short.
+   * The entries from which the verdicts are derived: those of the searches, and a `stopped` entry
+   * for each variant that a limit has cut short.
    */
   get entries(): Ledger {
     const entries = entriesOfSearches(this.searches);
@@ -127,14 +161,16 @@ export class CheckLedger {
     const stops = this.variants.flatMap((variant): Ledger => {
       const { timing, limit } = variant;
       if (limit === undefined || variant.isOver) return [];
-      // If the verdicts rest on budgets, ignore a limit such as `bytesMax` that has ended a search without budgets.
-      // That search has infinitely many states, so it may well reach a limit while the check waits for the climb.
+      // If the verdicts rest on budgets, ignore a limit such as `bytesMax` that has ended a search
+      // without budgets. That search has infinitely many states, so it may well reach a limit while
+      // the check waits for the climb.
       if (restsOnBudgets && (variant.isPrimary || timing === 'aging')) return [];
-      // If Faultline has chosen no bound or budgets, and time is treated as the protocol declares, this variant is the
-      // whole check. The result's `ending` then names the limit, so no `stopped` entry is needed.
+      // If Faultline has chosen no bound or budgets, and time is treated as the protocol declares,
+      // this variant is the whole check. The result's `ending` then names the limit, so no
+      // `stopped` entry is needed.
       if (timing === 'declared' && !hasChosenLimit) return [];
-      // Once aging has decided the model, the search up to the horizon only runs to count states. So a limit that ends
-      // that search changes no verdict.
+      // Once aging has decided the model, the search up to the horizon only runs to count states.
+      // So a limit that ends that search changes no verdict.
       if (timing === 'horizon' && this.isDecidedByAging) return [];
       return [{ kind: 'stopped', by: limit }];
     });
@@ -153,7 +189,8 @@ export class CheckLedger {
   }
 
   /**
-   * The scopes within which the unproved properties have no counterexample. Undefined unless each of them has one.
+   * The scopes within which the unproved properties have no counterexample. Undefined unless each
+   * of them has one.
    */
   get coveredScopes(): readonly Scope[] | undefined {
     if (!this.searches.some(({ outcome }) => outcome?.isExplored)) return undefined;
@@ -176,8 +213,9 @@ export class CheckLedger {
     const isRefuted = this.violations.length > 0;
     if (this.error !== undefined || (isRefuted && this.options.keepGoing !== true)) return true;
     if (this.unproved.length > 0) return false;
-    // All properties are decided, but the check goes on until some search has covered all runs, because a chart may
-    // still have an error. With `ignored: 'error'`, even that isn't enough: a proof by zones finds no ignored messages.
+    // All properties are decided, but the check goes on until some search has covered all runs,
+    // because a chart may still have an error. With `ignored: 'error'`, even that isn't enough: a
+    // proof by zones finds no ignored messages.
     if (this.hasAllRuns && this.options.ignored !== 'error') return true;
     const isInfinite = this.knows('growth') || this.primary.first?.knows('unbounded messages');
     return isRefuted && isInfinite === true && this.work() > workLimits.errorsAfterViolation;
@@ -196,8 +234,8 @@ export class CheckLedger {
   }
 
   /**
-   * Whether aging has decided the model. A pass with a bound on the copies of a message doesn't count, because a search
-   * up to a horizon can go beyond that bound.
+   * Whether aging has decided the model. A pass with a bound on the copies of a message doesn't
+   * count, because a search up to a horizon can go beyond that bound.
    */
   get isDecidedByAging(): boolean {
     const aged = this.last('aging');
@@ -205,7 +243,8 @@ export class CheckLedger {
   }
 
   /**
-   * Whether some delay of the model, such as a timeout, is at least as long as the horizon that Faultline has chosen.
+   * Whether some delay of the model, such as a timeout, is at least as long as the horizon that
+   * Faultline has chosen.
    */
   get outlastsHorizon(): boolean {
     const waitTicks = this.reached.longestWait?.ticks ?? 0;

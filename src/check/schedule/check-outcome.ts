@@ -1,7 +1,7 @@
 /**
- * Builds the outcome of a check whose searches have ended. The verdicts come from the ledger alone. This file chooses
- * the search whose numbers of states the outcome reports, and fills in the fields that describe single searches. Users'
- * scripts read these fields, but no verdict depends on them.
+ * Builds the outcome of a check whose searches have ended. The verdicts come from the ledger alone.
+ * This file chooses the search whose numbers of states the outcome reports, and fills in the fields
+ * that describe single searches. Users' scripts read these fields, but no verdict depends on them.
  */
 import { partKey } from '../../searches/coverage-log.ts';
 import { growthOf, setsWithEqualItems, type Growth } from '../../searches/growth.ts';
@@ -45,7 +45,10 @@ interface Judged {
   readonly properties: readonly PropertyResult[];
   /** The worst verdict of the properties. */
   readonly verdict: Verdict;
-  /** For each decided property, the entry that its verdict rests on, and the search that has contributed that entry. */
+  /**
+   * For each decided property, the entry that its verdict rests on, and the search that has
+   * contributed that entry.
+   */
   readonly grounds: readonly {
     readonly entry: FoundRun | NoRun;
     readonly from?: ScheduledSearch;
@@ -53,10 +56,11 @@ interface Judged {
 }
 
 /**
- * The outcome of a check: the verdicts from its ledger, with the numbers of states of one of its searches.
+ * The outcome of a check: the verdicts from its ledger, with the numbers of states of one of its
+ * searches.
  *
- * @throws SpecError for an error that a search has met. FaultlineError `FL213` if only zones could run, and they have
- *   failed.
+ * @throws SpecError for an error that a search has met. FaultlineError `FL213` if only zones could
+ *   run, and they have failed.
  */
 export function outcomeOf(ledger: CheckLedger): CheckOutcome {
   requireResult(ledger);
@@ -85,7 +89,8 @@ export function outcomeOf(ledger: CheckLedger): CheckOutcome {
     doubts: doubtsOf(ledger, counted, own, found),
     ...searchesOf(ledger, counted, found),
     ...(isBeyond && ledger.stop === undefined && { climbed: ledger.fact('trend')!.highest }),
-    // If the reported counts come from an inner check with chosen budgets, keep that check's `zones` and `aging`.
+    // If the reported counts come from an inner check with chosen budgets, keep that check's
+    // `zones` and `aging`.
     ...(counted.timing !== 'budgets' && {
       ...zonesOf(ledger, counted, found),
       ...agingOf(ledger, counted, found),
@@ -99,8 +104,8 @@ function requireResult(ledger: CheckLedger): void {
     violations.length > 0 && primary.first?.state === 'finished' && primary.isViolated;
   if (error !== undefined && !hasStopped) throw error;
   const zones = ledger.last('zones')?.first;
-  // If a delay isn't a multiple of the tick, only zones can give a result. A result within budgets would need the climb
-  // to look beyond them, and the climb needs ticks.
+  // If a delay isn't a multiple of the tick, only zones can give a result. A result within budgets
+  // would need the climb to look beyond them, and the climb needs ticks.
   const hasRun = violations.length > 0;
   if (!oddDelay || (zones?.outcome && (hasRun || ledger.isFinal || (stop ?? zones.limit)))) return;
   const why = zones?.outcome?.zones!.why ?? zones?.status.unsuited ?? 'some properties need ticks';
@@ -118,8 +123,9 @@ function judged(ledger: CheckLedger, preferred?: Variant): Judged {
   const { model, searches, stop, options } = ledger;
   const first = preferred?.searches.flatMap((one) => one.entries) ?? [];
   const all = [...new Set([...first, ...ledger.entries])];
-  // A violation that was found in whole ticks becomes a verdict if no finer grid has dismissed it. If the check has
-  // ended early, no finer grid was tried, so such a violation only counts for a property that has a trace anyway.
+  // A violation that was found in whole ticks becomes a verdict if no finer grid has dismissed it.
+  // If the check has ended early, no finer grid was tried, so such a violation only counts for a
+  // property that has a trace anyway.
   const isEarly = stop !== undefined || (!options.keepGoing && ledger.violations.length > 0);
   const shown = ofKind(all, 'run').map(({ property }) => property);
   const confirmed = confirmationsOf(all).filter((one) => !isEarly || shown.includes(one.property));
@@ -143,19 +149,28 @@ function isMaybeLonger(entry: FoundRun | NoRun): boolean {
   return entry.kind === 'run' && !entry.isShortest;
 }
 
-/** Whether zones have covered all runs. The limits of the search whose counts are reported then don't matter. */
+/**
+ * Whether zones have covered all runs. The limits of the search whose counts are reported then
+ * don't matter.
+ */
 function hasProofByZones(ledger: CheckLedger): boolean {
   const outcome = ledger.last('zones')?.first?.outcome;
   return outcome?.isExplored === true && !outcome.isBounded;
 }
 
-/** Whether the model can act between two ticks or after the horizon, and no search has covered those moments. */
+/**
+ * Whether the model can act between two ticks or after the horizon, and no search has covered those
+ * moments.
+ */
 function hasOnlyGrids(ledger: CheckLedger): boolean {
   const hasGrid = ledger.readsClock || missesMoments(ledger.model);
   return hasGrid && !ledger.knows('all runs covered');
 }
 
-/** Whether every property that neither has a trace nor is proved got its scope from the checks with chosen budgets. */
+/**
+ * Whether every property that neither has a trace nor is proved got its scope from the checks with
+ * chosen budgets.
+ */
 function restsOnBudgets(ledger: CheckLedger, { grounds, verdict }: Judged): boolean {
   const budgets = ledger.last('budgets');
   if (budgets?.outcomes[0] === undefined || ledger.isFinal || verdict === 'violated') return false;
@@ -167,8 +182,8 @@ function restsOnBudgets(ledger: CheckLedger, { grounds, verdict }: Judged): bool
 }
 
 /**
- * The variant whose numbers of states the check reports. Its searches must agree with the verdict, and a search in
- * ticks is preferred to the zone search.
+ * The variant whose numbers of states the check reports. Its searches must agree with the verdict,
+ * and a search in ticks is preferred to the zone search.
  */
 function countedVariant(ledger: CheckLedger, found: Judged): Variant {
   if (restsOnBudgets(ledger, found)) return ledger.last('budgets')!;
@@ -181,7 +196,8 @@ function countedVariant(ledger: CheckLedger, found: Judged): Variant {
   const aged = ledger.last('aging');
   const violated = [best, zones].find(({ isViolated }) => isViolated);
   if (verdict === 'violated' && violated) return violated;
-  // If a search in ticks has visited all states, the check reports its numbers of states, even after a proof by zones.
+  // If a search in ticks has visited all states, the check reports its numbers of states, even
+  // after a proof by zones.
   const { isBounded, isExplored, bound } = mainOf(best)!;
   const isWhole = aged !== undefined && best.isDecided && isExplored && !bound;
   if (isWhole && (best !== aged || !isBounded)) return best;
@@ -202,8 +218,9 @@ function bestInTicks(ledger: CheckLedger, { verdict, grounds }: Judged): Variant
     ...[decided(aged), lastOf('longer grid'), primary, aged],
     ...[lastOf('older grid'), lastOf('finer grid')],
   ].filter((one): one is Variant => one !== undefined && mainOf(one) !== undefined);
-  // Report the numbers of states of a variant that agrees with the verdict. If the check isn't violated, a variant
-  // whose violation was later dismissed only qualifies with `keepGoing`, since its search has otherwise stopped early.
+  // Report the numbers of states of a variant that agrees with the verdict. If the check isn't
+  // violated, a variant whose violation was later dismissed only qualifies with `keepGoing`, since
+  // its search has otherwise stopped early.
   const agrees = (one: Variant) =>
     verdict === 'violated'
       ? one.timing !== 'finer grid' && one.isViolated
@@ -235,8 +252,8 @@ function mainOf(variant: Variant): CheckOutcome | undefined {
 }
 
 /**
- * Adds to the outcome of a covering search what only a search of single states has seen: deadlocks, and premises that
- * read messages.
+ * Adds to the outcome of a covering search what only a search of single states has seen: deadlocks,
+ * and premises that read messages.
  */
 function withDeadlocksOf(covered: CheckOutcome, other: CheckOutcome): CheckOutcome {
   const measureCoverage = once(() => {
@@ -253,23 +270,24 @@ function withDeadlocksOf(covered: CheckOutcome, other: CheckOutcome): CheckOutco
 }
 
 /**
- * The outcome of the search that has come furthest on a variant, with the ending and the tables of all its searches.
+ * The outcome of the search that has come furthest on a variant, with the ending and the tables of
+ * all its searches.
  */
 function outcomeOn(ledger: CheckLedger, variant: Variant, { grounds }: Judged): CheckOutcome {
   const main = mainOf(variant)!;
   const searches = variant.searches;
   if (variant.timing === 'zones') return main;
   if (variant.timing === 'budgets') return withChosenBound(ledger, [], main);
-  // If a limit such as `statesMax` has ended the only search, the result's `ending` names that limit, even if the
-  // search has found a liveness violation among the states so far.
+  // If a limit such as `statesMax` has ended the only search, the result's `ending` names that
+  // limit, even if the search has found a liveness violation among the states so far.
   const hasOwnEnding = ({ state }: ScheduledSearch) =>
     state === 'finished' || isCutShort(main.ending);
   if (searches.length === 1 && searches.every(hasOwnEnding)) return main;
   const limit = ledger.stop ?? variant.limit;
   const isSettled = variant.isOver || ledger.isFinal;
   const ending = isSettled ? settledEnding(variant, main) : (limit ?? 'statesMax');
-  // Audit each property with the computed steps of the search that has decided it. Other searches may never have
-  // evaluated the property, and so may not have recorded which data it reads.
+  // Audit each property with the computed steps of the search that has decided it. Other searches
+  // may never have evaluated the property, and so may not have recorded which data it reads.
   const byTables = Map.groupBy(Object.keys(ledger.model.properties), (name) => {
     const { from } = grounds.find(({ entry }) => entry.property === name) ?? {};
     const steps = from?.variant === variant ? from.outcome?.knownSteps : undefined;
@@ -288,7 +306,10 @@ function outcomeOn(ledger: CheckLedger, variant: Variant, { grounds }: Judged): 
   return hasBound ? withChosenBound(ledger, searches, outcome) : outcome;
 }
 
-/** How a variant with final verdicts has ended: `complete` if all its states are covered, and otherwise `stopped`. */
+/**
+ * How a variant with final verdicts has ended: `complete` if all its states are covered, and
+ * otherwise `stopped`.
+ */
 function settledEnding(variant: Variant, main: CheckOutcome): CheckOutcome['ending'] {
   const { searches, ledger, isViolated, isOver } = variant;
   const isFinished = searches.some((one) => one.outcome === main && one.state === 'finished');
@@ -297,8 +318,8 @@ function settledEnding(variant: Variant, main: CheckOutcome): CheckOutcome['endi
 }
 
 /**
- * The value that keeps growing, if any, for the result. It suggests the budgets or the bound within which the check has
- * covered all runs.
+ * The value that keeps growing, if any, for the result. It suggests the budgets or the bound within
+ * which the check has covered all runs.
  */
 function confirmedGrowth(
   ledger: CheckLedger,
@@ -312,8 +333,8 @@ function confirmedGrowth(
 }
 
 /**
- * Completes the outcome of a check that Faultline has limited by budgets or a bound on runs. It adds the values that
- * keep growing, and the highest bound that was fully searched.
+ * Completes the outcome of a check that Faultline has limited by budgets or a bound on runs. It
+ * adds the values that keep growing, and the highest bound that was fully searched.
  */
 function withChosenBound(
   ledger: CheckLedger,
@@ -321,7 +342,8 @@ function withChosenBound(
   outcome: CheckOutcome,
 ) {
   const completed = searches.find((one) => one.knows('completed bound'))?.fact('completed bound');
-  // In a timed model, a chosen bound on runs only serves to find bugs, so the result doesn't report it.
+  // In a timed model, a chosen bound on runs only serves to find bugs, so the result doesn't report
+  // it.
   const bound =
     ledger.model.time.timeouts === 'timed' ? undefined : (completed?.bound ?? outcome.bound);
   const main = confirmedGrowth(ledger, outcome.model, bound);
@@ -341,8 +363,9 @@ function withChosenBound(
 }
 
 /**
- * The computed steps and the coverage that the result reports. If zones or a further grid have found a run that the
- * main search has missed, both come from that other search, because its run may exercise further parts of the charts.
+ * The computed steps and the coverage that the result reports. If zones or a further grid have
+ * found a run that the main search has missed, both come from that other search, because its run
+ * may exercise further parts of the charts.
  */
 function exercisedIn(counted: Variant, main: CheckOutcome, { grounds }: Judged) {
   const finder = grounds.find(
@@ -358,8 +381,8 @@ function exercisedIn(counted: Variant, main: CheckOutcome, { grounds }: Judged) 
 }
 
 /**
- * The `ending` of the check's result. It is that of `main`, the search whose numbers of states are reported, unless a
- * limit has cut short another search that the verdicts needed.
+ * The `ending` of the check's result. It is that of `main`, the search whose numbers of states are
+ * reported, unless a limit has cut short another search that the verdicts needed.
  */
 function endingOf(ledger: CheckLedger, main: CheckOutcome, { entries, verdict }: Judged) {
   const { ending, hasGivenUp } = main;
@@ -367,8 +390,9 @@ function endingOf(ledger: CheckLedger, main: CheckOutcome, { entries, verdict }:
   const limits = ofKind(entries, 'stopped').flatMap(({ by }) => (by === 'work' ? [] : by));
   const lastStop = verdict === 'unknown' ? ledger.stop : undefined;
   const limit = limits.includes('interrupted') ? 'interrupted' : (limits[0] ?? lastStop);
-  // The result's `ending` names a limit that has stopped a search, because that search might still have found an error
-  // in a chart. It needn't if the verdict is known and another search has covered all runs.
+  // The result's `ending` names a limit that has stopped a search, because that search might still
+  // have found an error in a chart. It needn't if the verdict is known and another search has
+  // covered all runs.
   if (limit === undefined || (verdict !== 'unknown' && ledger.hasAllRuns)) return ending;
   return !isCutShort(ending) || limit === 'interrupted' ? limit : ending;
 }
@@ -387,7 +411,8 @@ function doubtsOf(ledger: CheckLedger, counted: Variant, main: CheckOutcome, fou
   const isOpen = verdict === 'unknown' && counted.timing !== 'budgets';
   const undecided = isOpen && undecidedDoubt(ledger, main);
   return [
-    // An inner check has the chosen budgets as its own, and the outer check looks beyond all its bounds.
+    // An inner check has the chosen budgets as its own, and the outer check looks beyond all its
+    // bounds.
     ...(main.doubts ?? []).filter(
       ({ kind }) => kind !== 'unused budgets' && kind !== 'beyond bound',
     ),
@@ -434,8 +459,8 @@ function unusedBudgets(ledger: CheckLedger, main: CheckOutcome, { verdict }: Jud
 }
 
 /**
- * The doubt that says why zones have failed, for a model that is also too large for ticks. It replaces the advice to
- * raise a bound or the horizon, which wouldn't help.
+ * The doubt that says why zones have failed, for a model that is also too large for ticks. It
+ * replaces the advice to raise a bound or the horizon, which wouldn't help.
  */
 function undecidedDoubt(ledger: CheckLedger, main: CheckOutcome) {
   const zones = ledger.last('zones')?.first;
@@ -443,8 +468,8 @@ function undecidedDoubt(ledger: CheckLedger, main: CheckOutcome) {
   const isCut = ledger.variants.some(({ limit, isOver }) => limit && !isOver);
   const isHeldBack = zones?.fact('no proof by zones')?.isBoundTheCause === true;
   if (why === undefined || ledger.stop || isCut || isHeldBack) return undefined;
-  // The model counts as too large for ticks if aging or the search up to the horizon has given up. Advice to raise a
-  // bound would then be no help.
+  // The model counts as too large for ticks if aging or the search up to the horizon has given up.
+  // Advice to raise a bound would then be no help.
   const hasGivenUp = (one: Variant | undefined) => one && !one.whyUnsearchable && !one.isOver;
   const aged = ledger.last('aging');
   const isTooLarge =
@@ -454,8 +479,8 @@ function undecidedDoubt(ledger: CheckLedger, main: CheckOutcome) {
 }
 
 /**
- * The field `searches` of the result: what each search has done. It is left out if one search has done all that
- * matters, and neither random runs, zones nor chosen budgets have decided a property.
+ * The field `searches` of the result: what each search has done. It is left out if one search has
+ * done all that matters, and neither random runs, zones nor chosen budgets have decided a property.
  */
 function searchesOf(ledger: CheckLedger, counted: Variant, { grounds }: Judged) {
   const isApart = counted.timing === 'zones' || counted.timing === 'budgets';
@@ -493,14 +518,20 @@ function searchesOf(ledger: CheckLedger, counted: Variant, { grounds }: Judged) 
   return { searches: reports };
 }
 
-/** The number of states that the named search has found within the highest budgets that the check has chosen. */
+/**
+ * The number of states that the named search has found within the highest budgets that the check
+ * has chosen.
+ */
 function statesInBudgets(ledger: CheckLedger, name: SearchName): number {
   const outcome: CheckOutcome | undefined = ledger.last('budgets')?.outcomes[0];
   const { searches = [{ name: 'plain', states: outcome?.distinctStates ?? 0 }] } = outcome ?? {};
   return searches.find((one) => one.name === name)?.states ?? 0;
 }
 
-/** The fields `zones` and `hindrance` of the result. They are left out if a search in ticks has covered all runs. */
+/**
+ * The fields `zones` and `hindrance` of the result. They are left out if a search in ticks has
+ * covered all runs.
+ */
 function zonesOf(ledger: CheckLedger, counted: Variant, { entries }: Judged) {
   const { zones, hindrance } = ledger.last('zones')?.first?.outcome ?? {};
   const isNeedless =
@@ -510,7 +541,10 @@ function zonesOf(ledger: CheckLedger, counted: Variant, { entries }: Judged) {
   return { zones: { ...zones, ...(isWrong && { proved: [] }) }, ...(hindrance && { hindrance }) };
 }
 
-/** The field `aging` of the result: what is known about all time. Only a model that reads the clock has it. */
+/**
+ * The field `aging` of the result: what is known about all time. Only a model that reads the clock
+ * has it.
+ */
 function agingOf(ledger: CheckLedger, counted: Variant, found: Judged): { aging?: AgingResult } {
   const aged = ledger.last('aging');
   if (aged === undefined || (counted === aged && !aged.isDecided)) return {};
@@ -529,7 +563,10 @@ function agingOf(ledger: CheckLedger, counted: Variant, found: Judged): { aging?
   return { aging: { ...counts, verdict: 'unknown', why: reason, horizon } };
 }
 
-/** Why aging hasn't decided a model for all time, as a clause such as "the search for all time was interrupted". */
+/**
+ * Why aging hasn't decided a model for all time, as a clause such as "the search for all time was
+ * interrupted".
+ */
 function whyNotAged(ledger: CheckLedger, aged: Variant): string | undefined {
   const growth = ledger.fact('growth')?.growth;
   const { limit } = aged;

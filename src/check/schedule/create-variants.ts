@@ -1,6 +1,6 @@
 /**
- * Makes the variants of a model, each of which treats time in another way. A model that reads the clock and declares no
- * horizon needs several variants: see ADR 26.
+ * Makes the variants of a model, each of which treats time in another way. A model that reads the
+ * clock and declares no horizon needs several variants: see ADR 26.
  */
 import { AgesTooCoarse, CannotAge } from '../../engine/system/time/ages.ts';
 import { isOddDelay } from '../../engine/system/time/clock.ts';
@@ -16,7 +16,10 @@ import type { CheckLedger } from './check-ledger.ts';
 import type { ScheduledSearch } from './search-policy.ts';
 import { Variant, type Timing } from './variant.ts';
 
-/** The variant with which a check begins. A check that resumes from a checkpoint uses the horizon saved there. */
+/**
+ * The variant with which a check begins. A check that resumes from a checkpoint uses the horizon
+ * saved there.
+ */
 export function firstVariant(ledger: CheckLedger): Variant {
   const { model, options, settings } = ledger;
   const saved = options.checkpoint?.saved;
@@ -27,8 +30,8 @@ export function firstVariant(ledger: CheckLedger): Variant {
 }
 
 /**
- * The variant with a horizon that Faultline has chosen: `ticks`, or more if the user has set `eventsMax`, so that no
- * run within that bound reaches the horizon.
+ * The variant with a horizon that Faultline has chosen: `ticks`, or more if the user has set
+ * `eventsMax`, so that no run within that bound reaches the horizon.
  */
 function withHorizon(ledger: CheckLedger, ticks: number, replaces?: Variant): Variant {
   const { model, options } = ledger;
@@ -44,8 +47,8 @@ function withHorizon(ledger: CheckLedger, ticks: number, replaces?: Variant): Va
 }
 
 /**
- * A variant that the schedule adds to the one that the options describe. It keeps the caller's limits, but not the
- * options that choose a search.
+ * A variant that the schedule adds to the one that the options describe. It keeps the caller's
+ * limits, but not the options that choose a search.
  */
 export function furtherVariant(
   ledger: CheckLedger,
@@ -57,8 +60,8 @@ export function furtherVariant(
   const { keepGoing, compareAll, ignored, isPauseDue, mutant } = ledger.options;
   const options: AsyncCheckOptions = {
     search: agesFirst === true ? 'auto' : undefined,
-    // Of the added variants, only aging gets the caller's `statesMax`. Further grids end within seconds anyway, and a
-    // limit on their states would only turn a pass into `unknown`.
+    // Of the added variants, only aging gets the caller's `statesMax`. Further grids end within
+    // seconds anyway, and a limit on their states would only turn a pass into `unknown`.
     statesMax: timing === 'aging' ? statesMax : undefined,
     copiesMax: ledger.options.copiesMax,
     ...{ eventsMax, depthMax, bytesMax, keepGoing, compareAll, ignored, isPauseDue, mutant },
@@ -71,8 +74,8 @@ export function furtherVariant(
 }
 
 /**
- * The clock settings of a variant that the schedule adds. `onBetweenTicks` is called if a step gives another result
- * when it is repeated half a tick later.
+ * The clock settings of a variant that the schedule adds. `onBetweenTicks` is called if a step
+ * gives another result when it is repeated half a tick later.
  */
 function clocksFor(
   ledger: CheckLedger,
@@ -82,13 +85,15 @@ function clocksFor(
 ): Model['clocks'] {
   if (timing === 'aging') return { ages, onBetweenTicks };
   if (ages !== undefined) return { ages, skipsWaits: ledger.options.eventsMax === undefined };
-  // A grid with a longer horizon repeats each step half a tick later, to see if moments between ticks matter. It
-  // needn't if aging has decided the model, because aging has already made that test.
+  // A grid with a longer horizon repeats each step half a tick later, to see if moments between
+  // ticks matter. It needn't if aging has decided the model, because aging has already made that
+  // test.
   return timing === 'longer grid' && !ledger.isDecidedByAging ? { onBetweenTicks } : undefined;
 }
 
 /**
- * Handles an error that only shows that a search needs another treatment of time, such as a longer horizon.
+ * Handles an error that only shows that a search needs another treatment of time, such as a longer
+ * horizon.
  *
  * @returns The variants to go on with. Undefined for any other error.
  */
@@ -114,13 +119,14 @@ function variantsAfterErrorInTicks(
   const { primary } = ledger;
   const longer = (horizon = 0) =>
     horizon > (primary.model.time.horizon ?? 0) ? [withHorizon(ledger, horizon, primary)] : [];
-  // These errors only show that a further grid doesn't suit the model. On that grid, the model needs a horizon, has a
-  // delay that isn't a multiple of the tick, or has too many cases to check, such as too many initial states.
+  // These errors only show that a further grid doesn't suit the model. On that grid, the model
+  // needs a horizon, has a delay that isn't a multiple of the tick, or has too many cases to check,
+  // such as too many initial states.
   const isUnfit = asked !== undefined || isOddDelay(error) || error.code === 'FL109';
   const why = `the search for all time has met an error (${error.problem.replace(/\.$/, '')})`;
   if (timing === 'aging') {
-    // Aging can't report the error itself, because its trace has no real clock times. So aging gives up, and a search
-    // with a long enough horizon finds the error again and reports it.
+    // Aging can't report the error itself, because its trace has no real clock times. So aging
+    // gives up, and a search with a long enough horizon finds the error again and reports it.
     const steps = error instanceof SpecError ? error.trace.steps : [];
     const tickCount = steps.filter(({ action }) => action.kind === 'tick').length;
     return [...giveUp(variant, why), ...longer(tickCount + 1)];
@@ -139,8 +145,8 @@ function variantsAfterErrorInTicks(
 }
 
 /**
- * Leaves the check to zones, because a delay doesn't fit the tick. If zones have already given up at a limit, that
- * limit now ends the check.
+ * Leaves the check to zones, because a delay doesn't fit the tick. If zones have already given up
+ * at a limit, that limit now ends the check.
  */
 function leaveToZones(ledger: CheckLedger, error: FaultlineError): readonly Variant[] {
   ledger.oddDelay = error;

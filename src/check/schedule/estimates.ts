@@ -1,58 +1,65 @@
 /**
- * Estimates whether a search will finish, and which prover of a variant is ahead. The estimates use counts and never
- * the clock, so a busy computer makes the same choices.
+ * Estimates whether a search will finish, and which prover of a variant is ahead. The estimates use
+ * counts and never the clock, so a busy computer makes the same choices.
  */
 import { isCoverable } from '../../engine/system/unbounded-messages.ts';
 import type { ScheduledSearch } from './search-policy.ts';
 import type { Variant } from './variant.ts';
 import { workLimits } from './work-limits.ts';
 
-/** A model with more states than this is too large for the plain search, which would take minutes and gigabytes. */
+/**
+ * A model with more states than this is too large for the plain search, which would take minutes
+ * and gigabytes.
+ */
 const plainStatesMax = 50_000_000;
 /**
- * The symbolic search is ahead if it finds this many times the states of the plain search for the same work. The factor
- * is high, because its last states cost most.
+ * The symbolic search is ahead if it finds this many times the states of the plain search for the
+ * same work. The factor is high, because its last states cost most.
  */
 const symbolicLeadFactor = 8;
 /**
- * A new symbolic search keeps nearly all the work for longer if it finds this many times the states of the plain search
- * for the same work.
+ * A new symbolic search keeps nearly all the work for longer if it finds this many times the states
+ * of the plain search for the same work.
  */
 const symbolicTrialFactor = 2;
 /**
- * In a finite model, a covering search that has done more than `workLimits.long` is only favored while its work is less
- * than this fraction of all work on its variant.
+ * In a finite model, a covering search that has done more than `workLimits.long` is only favored
+ * while its work is less than this fraction of all work on its variant.
  */
 const coveringFraction = 0.25;
-/** Two searches count as equally large if one has this fraction of the other's states up to the same depth. */
+/**
+ * Two searches count as equally large if one has this fraction of the other's states up to the same
+ * depth.
+ */
 const sameSizeFraction = 0.9;
 /**
- * A search counts as likely to finish if it is expected to need less than this many times its work so far, or this
- * many times `workLimits.long` if that is more.
+ * A search counts as likely to finish if it is expected to need less than this many times its work
+ * so far, or this many times `workLimits.long` if that is more.
  */
 const hopefulFactor = 10;
 /** The memory to assume if the caller has set no limit: 32 GiB. */
 const defaultBytesMax = 2 ** 35;
 
 /**
- * Whether a search is the likeliest of its variant to decide the open properties. It assumes that no process's data
- * keeps growing.
+ * Whether a search is the likeliest of its variant to decide the open properties. It assumes that
+ * no process's data keeps growing.
  */
 export function isAhead(search: ScheduledSearch): boolean {
   const { variant, policy } = search;
   const { running } = variant;
   const symbolic = running.find((one) => one.policy.stores === 'sets of states');
-  // If the symbolic search has found all states, it only has to decide the properties, so it alone counts as likely to
-  // give the result.
-  // This rule changes the schedule of `check three-phase-commit --size full --json --search auto`.
+  // If the symbolic search has found all states, it only has to decide the properties, so it alone
+  // counts as likely to give the result. This rule changes the schedule of
+  // `check three-phase-commit --size full --json --search auto`.
   if (symbolic?.status.hasVerdicts === true) return search === symbolic;
-  // If there are too many messages in flight to store each copy, only the covering or the bounded search is likely to
-  // give the result.
-  // This rule changes the schedule of `check model-tests/designs/retries/slots.ts`.
+  // If there are too many messages in flight to store each copy, only the covering or the bounded
+  // search is likely to give the result. This rule changes the schedule of
+  // `check model-tests/designs/retries/slots.ts`.
   if (favorsCovering(variant)) return policy.stores === 'any number of copies';
   const deepest = deepestOf(running.filter(decidesAllOpen));
-  // If the symbolic search is far faster than the plain search, it is ahead. The deepest search that uses a reduction
-  // stays ahead beside it: each of its states stands for an unknown number of others, so the two can't be compared.
+  // If the symbolic search is far faster than the plain search, it is ahead. The deepest search
+  // that uses a reduction stays ahead beside it: each of its states stands for an unknown number of
+  // others, so the two can't be compared.
   if (symbolic !== undefined && leadsBy(symbolicLeadFactor, symbolic))
     return search === symbolic || (search === deepest && deepest !== variant.first);
   return search === (deepest ?? symbolic ?? search);
@@ -62,37 +69,43 @@ function decidesAllOpen({ variant, policy }: ScheduledSearch): boolean {
   return !variant.hasOpen((property) => !policy.decides(property));
 }
 
-/** Whether a new prover is still in its trial, in which it gets nearly all the work to show how fast it is. */
+/**
+ * Whether a new prover is still in its trial, in which it gets nearly all the work to show how fast
+ * it is.
+ */
 export function isOnTrial(search: ScheduledSearch): boolean {
   const { policy, work, variant } = search;
   if (search === variant.first || policy.proves !== 'all states') return false;
   const isExtended = policy.stores === 'sets of states' && leadsBy(symbolicTrialFactor, search);
-  // A prover's trial ends after a fixed amount of work. The symbolic search gets more if it is far ahead.
+  // A prover's trial ends after a fixed amount of work. The symbolic search gets more if it is far
+  // ahead.
   if (work >= (isExtended ? symbolicLeadFactor : 1) * workLimits.provers.trial) return false;
-  // If ever more messages can be in flight, a search that stores each copy can't finish. So it doesn't get the extra
-  // work with which a new prover shows how fast it is.
-  // This rule changes the schedule of `check model-tests/designs/retries/slots.ts`.
+  // If ever more messages can be in flight, a search that stores each copy can't finish. So it
+  // doesn't get the extra work with which a new prover shows how fast it is. This rule changes the
+  // schedule of `check model-tests/designs/retries/slots.ts`.
   if (hasUnboundedCopies(variant)) return policy.stores === 'any number of copies';
   return decidesAllOpen(search);
 }
 
 /**
- * Whether a search has more states than the first search of its variant, and `factor` times as many for the same work.
+ * Whether a search has more states than the first search of its variant, and `factor` times as many
+ * for the same work.
  */
 function leadsBy(factor: number, { status, work, variant: { first } }: ScheduledSearch): boolean {
   return status.states > first!.status.states * Math.max(1, (factor * work) / first!.work);
 }
 
 /**
- * Whether the covering or the bounded search should get most of the work. One of their states costs as much as thirty
- * of the plain search, so they wait until the plain search can't finish.
+ * Whether the covering or the bounded search should get most of the work. One of their states costs
+ * as much as thirty of the plain search, so they wait until the plain search can't finish.
  */
 function favorsCovering(variant: Variant): boolean {
   const covering = variant.running.find(({ policy }) => policy.stores === 'any number of copies');
   if (covering === undefined) return false;
   if (hasUnboundedCopies(variant)) return true;
-  // In a finite model, the covering search may have as many states as the other searches. So it is only favored for a
-  // while, and only if it can decide all open properties of a model that is too large for the plain search.
+  // In a finite model, the covering search may have as many states as the other searches. So it is
+  // only favored for a while, and only if it can decide all open properties of a model that is too
+  // large for the plain search.
   return (
     covering.knows('unbounded messages') &&
     !variant.hasOpen((property) => !isCoverable(property)) &&
@@ -106,17 +119,20 @@ function statesMinOf({ searches }: Variant): number {
   return Math.max(...searches.map((search) => search.fact('states at least')?.count ?? 0));
 }
 
-/** Whether ever more messages that are not obsolete can be in flight, so that no search can store every state. */
+/**
+ * Whether ever more messages that are not obsolete can be in flight, so that no search can store
+ * every state.
+ */
 export function hasUnboundedCopies({ model, searches, ledger }: Variant): boolean {
-  // Copies of a message can only be counted if the network keeps no order.
-  // This rule changes the schedule of `check model-tests/designs/retries/raft-two-terms.ts --fixed`.
+  // Copies of a message can only be counted if the network keeps no order. This rule changes the
+  // schedule of `check model-tests/designs/retries/raft-two-terms.ts --fixed`.
   if (model.network.order !== 'unordered') return false;
-  // With aging, it is enough that the climb has seen ever more messages. Messages with a timestamp all differ, so no
-  // other search sees a loop that adds copies of one message.
+  // With aging, it is enough that the climb has seen ever more messages. Messages with a timestamp
+  // all differ, so no other search sees a loop that adds copies of one message.
   if (model.clocks?.ages !== undefined && ledger.fact('growth')?.growth.isOfMessages === true)
     return true;
-  // Prefer the search that drops obsolete messages as the judge of whether messages pile up. The plain search keeps
-  // such messages, and so may see endless growth that dropping them removes.
+  // Prefer the search that drops obsolete messages as the judge of whether messages pile up. The
+  // plain search keeps such messages, and so may see endless growth that dropping them removes.
   const reduced = searches.find(({ policy }) => policy.stateCost && policy.dropsObsolete);
   const smallest = reduced && !reduced.knows('no obsolete messages') ? reduced : searches[0]!;
   const covering = searches.filter(({ policy }) => policy.stores === 'any number of copies');
@@ -133,8 +149,9 @@ export function deepestOf(searches: readonly ScheduledSearch[]): ScheduledSearch
 }
 
 /**
- * Whether a search will probably run into a limit, such as `statesMax`, that has already ended another search. That is
- * assumed if it has about as many states as the other search up to the same depth, or more.
+ * Whether a search will probably run into a limit, such as `statesMax`, that has already ended
+ * another search. That is assumed if it has about as many states as the other search up to the same
+ * depth, or more.
  */
 export function willReachLimit(search: ScheduledSearch): boolean {
   return search.variant.searches.some((other) => {
@@ -143,7 +160,10 @@ export function willReachLimit(search: ScheduledSearch): boolean {
   });
 }
 
-/** The states of two searches up to the greatest depth that both have reached. 0 if one of them isn't breadth-first. */
+/**
+ * The states of two searches up to the greatest depth that both have reached. 0 if one of them
+ * isn't breadth-first.
+ */
 function statesAtSameDepth(one: ScheduledSearch, other: ScheduledSearch): [number, number] {
   const levels = levelsOf(one);
   const otherLevels = levelsOf(other);
@@ -152,29 +172,34 @@ function statesAtSameDepth(one: ScheduledSearch, other: ScheduledSearch): [numbe
 }
 
 /**
- * For each depth that a breadth-first search has reached, the number of states before that depth. Empty for other
- * searches.
+ * For each depth that a breadth-first search has reached, the number of states before that depth.
+ * Empty for other searches.
  */
 export function levelsOf(search: ScheduledSearch): readonly number[] {
   return search.fact('levels')?.statesBefore ?? [];
 }
 
 /**
- * An estimate of the total work of a breadth-first search at its end, from how its number of states per depth develops.
+ * An estimate of the total work of a breadth-first search at its end, from how its number of states
+ * per depth develops.
  */
 export function workAtEnd({ progress: { distinct, remaining }, work }: ScheduledSearch): number {
   return work * (1 + (remaining?.max ?? Infinity) / distinct);
 }
 
-/** Whether a search is breadth-first, and has done at least half of the work that it is expected to need. */
+/**
+ * Whether a search is breadth-first, and has done at least half of the work that it is expected to
+ * need.
+ */
 export function isHalfDone(search: ScheduledSearch): boolean {
   if (search.policy.stateCost === undefined) return false;
   return search.status.hasVerdicts === true || workAtEnd(search) < 2 * search.work;
 }
 
 /**
- * Whether the most promising prover of a variant will probably finish. A breadth-first search is judged by how its
- * number of states per depth develops. Any other search is likely to finish if it has verdicts, or hasn't run for long.
+ * Whether the most promising prover of a variant will probably finish. A breadth-first search is
+ * judged by how its number of states per depth develops. Any other search is likely to finish if it
+ * has verdicts, or hasn't run for long.
  */
 export function isEndInSight(variant: Variant): boolean {
   const ahead = variant.running.filter((one) => one.policy.proves !== 'nothing' && isAhead(one));
@@ -186,8 +211,8 @@ export function isEndInSight(variant: Variant): boolean {
 }
 
 /**
- * Whether a plain search may visit all states. False if they are proved to be infinitely many, or too many for the
- * memory.
+ * Whether a plain search may visit all states. False if they are proved to be infinitely many, or
+ * too many for the memory.
  */
 export function canVisitAll(search: ScheduledSearch): boolean {
   const bytes = (search.fact('levels')?.stateBytes ?? 0) * statesMinOf(search.variant);

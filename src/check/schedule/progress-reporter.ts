@@ -1,4 +1,7 @@
-/** Tells the caller of a check how far it has come, and offers hints about what makes the model large. */
+/**
+ * Tells the caller of a check how far it has come, and offers hints about what makes the model
+ * large.
+ */
 import type { CheckProgress } from '../../engine/verdict/verdict.ts';
 import { growthUntil } from '../../searches/growth.ts';
 import type { SlicedSearch } from '../../searches/sliced-search.ts';
@@ -8,7 +11,10 @@ import type { CheckLedger } from './check-ledger.ts';
 import { deepestOf } from './estimates.ts';
 import { isBackgroundSampling, type ScheduledSearch } from './search-policy.ts';
 
-/** `onGrowth` is first called at `firstStates` states, and again whenever their number has grown by `factor`. */
+/**
+ * `onGrowth` is first called at `firstStates` states, and again whenever their number has grown by
+ * `factor`.
+ */
 const growthHints = { firstStates: 10_000, factor: 1.5 };
 
 /** Calls `onProgress`, `onLargest` and `onGrowth` of a check's options. */
@@ -18,19 +24,26 @@ export class ProgressReporter {
   #nextHintStates = growthHints.firstStates;
   #shown: CheckProgress | undefined;
 
-  /** @param started - The searches that have states in memory. The schedule keeps this map up to date. */
+  /**
+   * @param started - The searches that have states in memory. The schedule keeps this map up to
+   *   date.
+   */
   constructor(ledger: CheckLedger, started: ReadonlyMap<ScheduledSearch, SlicedSearch>) {
     this.#ledger = ledger;
     this.#started = started;
   }
 
-  /** Tells the caller's callbacks the progress of the check, after `search` has worked for one slice. */
+  /**
+   * Tells the caller's callbacks the progress of the check, after `search` has worked for one
+   * slice.
+   */
   report(search: ScheduledSearch, sliced: SlicedSearch): void {
     const { options, primary } = this.#ledger;
     const { onProgress } = options;
     const isSkipped = options.reportsWholeSlices === true && sliced.isInSlice === true;
     if (onProgress !== undefined && !isSkipped) {
-      // Random runs in the background repeat the last progress, so that the display doesn't jump between searches.
+      // Random runs in the background repeat the last progress, so that the display doesn't jump
+      // between searches.
       if (this.#shown === undefined || !isBackgroundSampling(search))
         this.#shown = this.#progressOf(search, sliced);
       onProgress(this.#shown);

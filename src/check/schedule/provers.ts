@@ -1,4 +1,7 @@
-/** The rules that the provers in ticks share: on which variants helpers may start, and how provers divide the work. */
+/**
+ * The rules that the provers in ticks share: on which variants helpers may start, and how provers
+ * divide the work.
+ */
 import { withAids } from '../aids.ts';
 import type { AidedOptions } from '../../searches/options.ts';
 import type { CheckLedger } from './check-ledger.ts';
@@ -17,17 +20,21 @@ import type { Variant } from './variant.ts';
 import { workLimits } from './work-limits.ts';
 
 /**
- * If the code reads the clock, aging and the search up to a horizon run side by side. The one that is less likely to
- * give the result only gets this fraction of its usual share of the work.
+ * If the code reads the clock, aging and the search up to a horizon run side by side. The one that
+ * is less likely to give the result only gets this fraction of its usual share of the work.
  */
 const secondFraction = 0.25;
 /**
- * Once all searches that store single states have ended, a remaining helper, such as the symbolic search, gives up
- * after this many times their work, or this many times `workLimits.long` if that is more.
+ * Once all searches that store single states have ended, a remaining helper, such as the symbolic
+ * search, gives up after this many times their work, or this many times `workLimits.long` if that
+ * is more.
  */
 const lastProverFactor = 10;
 
-/** The parts of a policy that differ between helpers. {@link helperPolicy} adds the rules that all helpers share. */
+/**
+ * The parts of a policy that differ between helpers. {@link helperPolicy} adds the rules that all
+ * helpers share.
+ */
 interface HelperPolicy extends Omit<SearchPolicy, 'dueOn' | 'share' | 'ends'> {
   /** Whether the search is sound on a variant in which stored times age. */
   readonly allowsAging: boolean;
@@ -38,10 +45,10 @@ interface HelperPolicy extends Omit<SearchPolicy, 'dueOn' | 'share' | 'ends'> {
 }
 
 /**
- * Makes the policy of a helper, which starts when the plain search needs help and `isDue` agrees. No prover of all
- * states starts if a process's data keeps growing and Faultline may bound the runs instead. A new prover may briefly
- * get nearly all the work, to show how fast it is: see `isOnTrial`. After that, its share depends mainly on whether it
- * is ahead of the other searches.
+ * Makes the policy of a helper, which starts when the plain search needs help and `isDue` agrees.
+ * No prover of all states starts if a process's data keeps growing and Faultline may bound the runs
+ * instead. A new prover may briefly get nearly all the work, to show how fast it is: see
+ * `isOnTrial`. After that, its share depends mainly on whether it is ahead of the other searches.
  */
 export function helperPolicy({
   allowsAging,
@@ -56,8 +63,9 @@ export function helperPolicy({
       variantsNeedingHelp(ledger).filter((variant) => {
         // A helper that doesn't support aging only joins the search of the user's own model.
         if (!allowsAging && !variant.isPrimary) return false;
-        // A prover of all states doesn't start if the data of a process keeps growing, because it could never finish.
-        // This rule changes the schedule of `check model-tests/designs/growing/election.ts`.
+        // A prover of all states doesn't start if the data of a process keeps growing, because it
+        // could never finish. This rule changes the schedule of
+        // `check model-tests/designs/growing/election.ts`.
         if (rest.proves === 'all states' && hasGrowingData(variant)) return false;
         return isUseful(variant) && isDue(variant);
       }),
@@ -86,8 +94,9 @@ function hasGrowingData(variant: Variant): boolean {
 }
 
 /**
- * Whether a helper should give up, because all searches that store single states have ended and it has done many times
- * their work. With little memory, the symbolic search could otherwise take arbitrarily long.
+ * Whether a helper should give up, because all searches that store single states have ended and it
+ * has done many times their work. With little memory, the symbolic search could otherwise take
+ * arbitrarily long.
  */
 function isOverdue({ variant, work }: ScheduledSearch): boolean {
   const explicit = variant.searches.filter(({ policy }) => policy.stateCost);
@@ -104,8 +113,8 @@ export function shareOfProver(search: ScheduledSearch): WorkShare {
   // If the variant is infinite, this search can only find a bug, so it runs in the background.
   // This rule changes the schedule of `check model-tests/designs/growing/election.ts`.
   if (needsBound(variant)) return shares.background;
-  // If checks with budgets are under way, the search up to the horizon runs in the background: they cover more time, so
-  // they will give the result.
+  // If checks with budgets are under way, the search up to the horizon runs in the background: they
+  // cover more time, so they will give the result.
   if (isSurpassedByBudgets(variant)) return shares.background;
   const isFavorite = favorsPlain(variant) ? search === variant.first : isAhead(search);
   const { weight } = isFavorite ? shares.full : shares.trailing;
@@ -118,37 +127,39 @@ function isSurpassedByBudgets({ timing, ledger }: Variant): boolean {
 }
 
 /**
- * If the code reads the clock, two variants compete: aging, and the one with a horizon that Faultline has chosen.
- * Returns whether this variant is the one that is less likely to give the result.
+ * If the code reads the clock, two variants compete: aging, and the one with a horizon that
+ * Faultline has chosen. Returns whether this variant is the one that is less likely to give the
+ * result.
  */
 function isSecondChoice({ timing, ledger }: Variant): boolean {
-  // If a delay of the model outlasts the horizon, that horizon can show little, so aging is preferred.
-  // This rule changes the schedule of `check model-tests/designs/durations/tikv-lease-ticks.js --fixed`.
+  // If a delay of the model outlasts the horizon, that horizon can show little, so aging is
+  // preferred. This rule changes the schedule of
+  // `check model-tests/designs/durations/tikv-lease-ticks.js --fixed`.
   if (ledger.outlastsHorizon) return timing === 'horizon';
-  // If no delay outlasts the horizon, the search up to the horizon is preferred to aging, because the library and
-  // `--json` report its number of states. With `agesFirst`, neither is preferred.
+  // If no delay outlasts the horizon, the search up to the horizon is preferred to aging, because
+  // the library and `--json` report its number of states. With `agesFirst`, neither is preferred.
   return timing === 'aging' && ledger.options.agesFirst !== true;
 }
 
 /**
- * Whether the processes of a variant may send messages. A single process is assumed to, unless the first search has
- * seen no message.
+ * Whether the processes of a variant may send messages. A single process is assumed to, unless the
+ * first search has seen no message.
  */
 export function hasMessages({ model, first }: Variant): boolean {
   return model.processes.length > 1 || !first!.knows('no messages');
 }
 
 /**
- * Whether a search may leave out states or messages. It may not with `ignored: 'error'`: to find ignored messages, a
- * search must visit every state with all its messages.
+ * Whether a search may leave out states or messages. It may not with `ignored: 'error'`: to find
+ * ignored messages, a search must visit every state with all its messages.
  */
 export function mayReduce({ options }: Variant): boolean {
   return options.ignored !== 'error';
 }
 
 /**
- * The options of a helper that infers which messages are obsolete. They omit `workers`, because only the plain search
- * uses several threads.
+ * The options of a helper that infers which messages are obsolete. They omit `workers`, because
+ * only the plain search uses several threads.
  */
 export function optionsWithInference(variant: Variant): AidedOptions & Pick<Variant, 'inference'> {
   return withAids({ ...variant.options, workers: undefined, inference: variant.inference });

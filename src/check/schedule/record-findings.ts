@@ -1,6 +1,6 @@
 /**
- * Turns what a search has found into entries of the ledger. A search only knows its own tick and horizon, so this file
- * limits each of its claims to the moments that the search has tried.
+ * Turns what a search has found into entries of the ledger. A search only knows its own tick and
+ * horizon, so this file limits each of its claims to the moments that the search has tried.
  */
 import { judges } from '../../engine/refinement.ts';
 import type { ProcessTable } from '../../engine/system/process-table.ts';
@@ -26,16 +26,17 @@ import { mayProve, type ScheduledSearch } from './search-policy.ts';
 import type { Variant } from './variant.ts';
 
 /**
- * Records the traces that a running search has found so far. A plain search that runs alone keeps its traces until it
- * ends.
+ * Records the traces that a running search has found so far. A plain search that runs alone keeps
+ * its traces until it ends.
  */
 export function addTraces(search: ScheduledSearch, sliced: SlicedSearch): void {
   const { model, searches } = search.variant;
   const { name: by } = search;
   if (by === 'budgets' || (searches.length === 1 && by === 'plain')) return;
   for (const { name, trace: found, isShortest } of sliced.newTraces?.() ?? []) {
-    // The search may have run on a model with fewer properties, so give the trace the variant's model. But keep the
-    // tick and the clock settings of the search's model, because the trace counts time in those ticks.
+    // The search may have run on a model with fewer properties, so give the trace the variant's
+    // model. But keep the tick and the clock settings of the search's model, because the trace
+    // counts time in those ticks.
     const { time, clocks, faults, ticksPerError } = found.model;
     const own = {
       ...withoutBudgets(model),
@@ -50,7 +51,10 @@ export function addTraces(search: ScheduledSearch, sliced: SlicedSearch): void {
   }
 }
 
-/** Records all that a search has decided by its end. A property stays open if another search may still decide it. */
+/**
+ * Records all that a search has decided by its end. A property stays open if another search may
+ * still decide it.
+ */
 export function addOutcome(search: ScheduledSearch, found: SearchOutcome): void {
   const { variant, policy, name } = search;
   const outcome = outcomeInRealTime(variant.model, found);
@@ -59,16 +63,18 @@ export function addOutcome(search: ScheduledSearch, found: SearchOutcome): void 
   const isAlone = variant.searches.length === 1;
   const isKept = (entry: LedgerEntry) => {
     if (entry.kind === 'no run')
-      // If one search has visited all states and still left a property undecided, only a proof by another search
-      // overrules that. An entry that says that the property holds within some bound is dropped.
+      // If one search has visited all states and still left a property undecided, only a proof by
+      // another search overrules that. An entry that says that the property holds within some bound
+      // is dropped.
       return (
         isFullScope(entry.within) ||
         !scopes.some(({ kind, property }) => kind === 'undecided' && property === entry.property)
       );
     if (entry.kind !== 'undecided' || isAlone) return true;
     const property = variant.model.properties[entry.property]!;
-    // If the symbolic search leaves undecided whether a goal can be reached, its entry is dropped, so that the property
-    // stays open. Other searches look further for a goal beyond the constraint.
+    // If the symbolic search leaves undecided whether a goal can be reached, its entry is dropped,
+    // so that the property stays open. Other searches look further for a goal beyond the
+    // constraint.
     const isTooMany =
       policy.stores === 'sets of states' &&
       hasTrait(property, 'needsGoalSearch') &&
@@ -82,14 +88,14 @@ export function addOutcome(search: ScheduledSearch, found: SearchOutcome): void 
       .filter(isKept)
       .flatMap((entry) => restated(search, entry, outcome));
   search.outcome = outcome;
-  // Of two equally good traces, the result shows the one whose entry comes first. So the outcome's entries go first,
-  // because its trace fits the numbers of states that it reports.
+  // Of two equally good traces, the result shows the one whose entry comes first. So the outcome's
+  // entries go first, because its trace fits the numbers of states that it reports.
   search.entries = [...entries, ...search.entries];
 }
 
 /**
- * Restates an entry about a variant as an entry about the model of the check. Empty if it says nothing about that
- * model.
+ * Restates an entry about a variant as an entry about the model of the check. Empty if it says
+ * nothing about that model.
  */
 function restated(
   { variant, policy }: ScheduledSearch,
@@ -102,23 +108,24 @@ function restated(
     const isOfDeadlock = hasTrait(model.properties[entry.property], 'readsDeadlocks');
     entry = { ...entry, isShortest: entry.isShortest && !isOfDeadlock };
   }
-  // If no state has violated the user's constraint, only the horizon has cut off states, so the scope needn't name the
-  // constraint. A search that has resumed from a checkpoint can't know that about its earlier states.
+  // If no state has violated the user's constraint, only the horizon has cut off states, so the
+  // scope needn't name the constraint. A search that has resumed from a checkpoint can't know that
+  // about its earlier states.
   const isKnown = model.time.horizon !== undefined && options.checkpoint === undefined;
   if ('within' in entry && entry.within.grid && isKnown && !hasLeftConstraint(model)) {
     const { constraint: _, ...within } = entry.within;
     entry = { ...entry, within };
   }
-  // The entry needs no limit to a grid if it comes from zones, which cover every moment, or if the user has declared a
-  // horizon, and so asks only about whole ticks up to it.
+  // The entry needs no limit to a grid if it comes from zones, which cover every moment, or if the
+  // user has declared a horizon, and so asks only about whole ticks up to it.
   if (timing === 'zones') return [entry];
   if (ledger.model.time.horizon !== undefined) return [atHorizon(entry, model)];
   return onOwnGrid(variant, entry, outcome);
 }
 
 /**
- * Limits the scope of an entry to the moments that its variant has tried. This is for a variant whose ticks or horizon
- * Faultline has chosen, and not the user.
+ * Limits the scope of an entry to the moments that its variant has tried. This is for a variant
+ * whose ticks or horizon Faultline has chosen, and not the user.
  */
 function onOwnGrid(
   { model, timing }: Variant,
@@ -126,19 +133,21 @@ function onOwnGrid(
   outcome?: SearchOutcome,
 ): Ledger {
   let entry = onGrid(found, model);
-  // Drop the entry's trace of a run that was cut off before its liveness goal. Shortly before a horizon that Faultline
-  // has chosen, any goal is out of reach, so that run is no sign of a livelock.
+  // Drop the entry's trace of a run that was cut off before its liveness goal. Shortly before a
+  // horizon that Faultline has chosen, any goal is out of reach, so that run is no sign of a
+  // livelock.
   if ('notes' in entry && entry.notes?.cutOff && model.time.horizon !== undefined) {
     const cutOff = { ...entry.notes.cutOff, trace: undefined, stepsToBounds: undefined };
     entry = { ...entry, notes: { ...entry.notes, cutOff } };
   }
-  // A bound such as 10 ticks covers less time if the ticks are shorter. So a search with shorter ticks only contributes
-  // its violations, and the passes that have no bound on steps or ticks.
+  // A bound such as 10 ticks covers less time if the ticks are shorter. So a search with shorter
+  // ticks only contributes its violations, and the passes that have no bound on steps or ticks.
   if (timing === 'finer grid' && entry.kind === 'undecided') return [];
   if (entry.kind !== 'no run') return [entry];
   if (timing === 'finer grid' && (entry.within.events ?? entry.within.depth) !== undefined)
     return [];
-  // The horizon only limits the scope if some run has reached it. The user's own bound may end all runs earlier.
+  // The horizon only limits the scope if some run has reached it. The user's own bound may end all
+  // runs earlier.
   const tables = exploredTables(outcome!);
   if (model.time.horizon === undefined || tables.length === 0 || tables.some(isAtEnd))
     return [entry];
@@ -154,8 +163,8 @@ function isAtEnd(table: ProcessTable): boolean {
 }
 
 /**
- * Whether the result may have to report the numbers of states of a search that hasn't finished. Of several such
- * searches, the one that has got deepest is reported.
+ * Whether the result may have to report the numbers of states of a search that hasn't finished. Of
+ * several such searches, the one that has got deepest is reported.
  */
 export function needsCounts(search: ScheduledSearch): boolean {
   const { variant, policy } = search;
@@ -164,8 +173,9 @@ export function needsCounts(search: ScheduledSearch): boolean {
   if (policy.stateCost === undefined || isProved || ledger.oddDelay) return false;
   const [plain, ...others] = variant.searches;
   if (others.length === 0) return true;
-  // If another search has visited all states, the result reports that search's counts, so this one isn't needed. The
-  // covering search is an exception, because it doesn't show which values keep growing.
+  // If another search has visited all states, the result reports that search's counts, so this one
+  // isn't needed. The covering search is an exception, because it doesn't show which values keep
+  // growing.
   if (variant.isExplored && !others.some(({ outcome }) => outcome?.covering)) return false;
   if (variant.wantsPlainResult && plain!.state === 'running') return search === plain;
   const hasCounts = others.some((one) => one.outcome && one.policy.stateCost !== undefined);
@@ -173,8 +183,8 @@ export function needsCounts(search: ScheduledSearch): boolean {
 }
 
 /**
- * Whether a check that ends now would have no number of states to report without this search. The search then has to
- * start, even if it only visits the initial states.
+ * Whether a check that ends now would have no number of states to report without this search. The
+ * search then has to start, even if it only visits the initial states.
  */
 export function isLastSourceOfCounts(search: ScheduledSearch): boolean {
   const { searches } = search.variant.ledger;
@@ -184,15 +194,16 @@ export function isLastSourceOfCounts(search: ScheduledSearch): boolean {
 }
 
 /**
- * Frees the states of the searches that have ended, because others need the memory. A search that has ended at
- * `statesMax` keeps its states, since memory wasn't short.
+ * Frees the states of the searches that have ended, because others need the memory. A search that
+ * has ended at `statesMax` keeps its states, since memory wasn't short.
  */
 export function freeStates(variant: Variant): void {
   if (!variant.searches.some(mayProve) || variant.ledger.isFinal || variant.isOver) return;
   for (const search of variant.searches) {
     const { outcome } = search;
     if (outcome?.run === undefined || outcome.ending === 'statesMax') continue;
-    // The function `measureCoverage` keeps all states in memory until it is called, so call it now or drop it.
+    // The function `measureCoverage` keeps all states in memory until it is called, so call it now
+    // or drop it.
     const needsCoverage = !isCutShort(outcome.ending) || variant.options.ignored === 'error';
     const measureCoverage = needsCoverage ? outcome.measureCoverage : unknownCoverage;
     measureCoverage();

@@ -63,7 +63,10 @@ function workers(count: number, limit: number, limitOfFirst?: number): Protocol 
   });
 }
 
-/** Five keys are sent at the start. The lock ignores them until it is wound up, so only one that has waited can open it. */
+/**
+ * Five keys are sent at the start. The lock ignores them until it is wound up, so only one that has
+ * waited can open it.
+ */
 function lock(
   windings: number,
   properties: Parameters<typeof defineProtocol>[0]['properties'],

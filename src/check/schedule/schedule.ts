@@ -1,7 +1,7 @@
 /**
- * The loop of every check: it lets the searches take turns until the verdicts are final. It only gives out work and
- * memory, and knows no search by its name. When a search is due, which share it gets and when it ends is in the
- * search's file in `policies/`.
+ * The loop of every check: it lets the searches take turns until the verdicts are final. It only
+ * gives out work and memory, and knows no search by its name. When a search is due, which share it
+ * gets and when it ends is in the search's file in `policies/`.
  */
 import { FaultlineError } from '../../base/errors.ts';
 import { SharedSteps } from '../../engine/system/shared-steps.ts';
@@ -40,7 +40,8 @@ import type { Variant } from './variant.ts';
 import { workLimits } from './work-limits.ts';
 
 /**
- * Lets the searches take turns until the verdicts are final, or until a limit or the caller stops them.
+ * Lets the searches take turns until the verdicts are final, or until a limit or the caller stops
+ * them.
  *
  * @returns A promise only if it has had to wait, for `options.pause` or for `settings.policies`.
  * @throws SpecError for an error in a chart or a property.
@@ -54,18 +55,22 @@ export function runSchedule(
 }
 
 /**
- * All searches together may use this fraction of `bytesMax`. The rest leaves room for a hash table to double in size.
+ * All searches together may use this fraction of `bytesMax`. The rest leaves room for a hash table
+ * to double in size.
  */
 const sharedBytesFraction = 0.7;
 
 /**
- * Runs the searches of one check. Turns are counted in work, so the result doesn't depend on the load of the machine.
+ * Runs the searches of one check. Turns are counted in work, so the result doesn't depend on the
+ * load of the machine.
  */
 export class Scheduler {
   readonly ledger: CheckLedger;
   /** The running searches that have had a turn, each with the object that does its work. */
   readonly #started = new Map<ScheduledSearch, SlicedSearch>();
-  /** For each running search, the work that its share has earned minus the work that it has done. */
+  /**
+   * For each running search, the work that its share has earned minus the work that it has done.
+   */
   readonly #credits = new Map<ScheduledSearch, number>();
   readonly #table: PolicyTable;
   readonly #reporter: ProgressReporter;
@@ -79,8 +84,8 @@ export class Scheduler {
   }
 
   /**
-   * Whether a search has paused in the middle of a slice. If this check runs inside another, as a check with budgets
-   * does, the outer check must not end its turn there.
+   * Whether a search has paused in the middle of a slice. If this check runs inside another, as a
+   * check with budgets does, the outer check must not end its turn there.
    */
   get isInSlice(): boolean {
     return [...this.#started.values()].some((sliced) => sliced.isInSlice === true);
@@ -152,8 +157,8 @@ export class Scheduler {
     this.#addVariant(variant);
     const search = new ScheduledSearch(policy, variant);
     this.ledger.searches.push(search);
-    // The variant's first search has kept its traces to itself while it ran alone. Record them now, so that the new
-    // search doesn't look for them again.
+    // The variant's first search has kept its traces to itself while it ran alone. Record them now,
+    // so that the new search doesn't look for them again.
     const first = this.#started.get(variant.first!);
     if (first !== undefined) addTraces(variant.first!, first);
     search.share = shareOf(search);
@@ -166,7 +171,8 @@ export class Scheduler {
   }
 
   /**
-   * Ends the searches of a variant that was replaced or can't be searched, and removes their scopes from the ledger.
+   * Ends the searches of a variant that was replaced or can't be searched, and removes their scopes
+   * from the ledger.
    */
   #discard(variant: Variant): void {
     for (const search of variant.searches) {
@@ -180,8 +186,9 @@ export class Scheduler {
   }
 
   /**
-   * The next search to end, if any: one whose policy ends it. Once the check is stopped, or waits for none of the
-   * running searches, all of them end, in the reverse order of the table of policies.
+   * The next search to end, if any: one whose policy ends it. Once the check is stopped, or waits
+   * for none of the running searches, all of them end, in the reverse order of the table of
+   * policies.
    */
   #nextToEnd(): ScheduledSearch | undefined {
     const running = this.#running;
@@ -191,7 +198,10 @@ export class Scheduler {
     return isOver ? running.at(-1) : undefined;
   }
 
-  /** The search that will be the first to have earned the work of its next turn, as in weighted fair queuing. */
+  /**
+   * The search that will be the first to have earned the work of its next turn, as in weighted fair
+   * queuing.
+   */
   #nextToWork(): ScheduledSearch {
     this.#freeMemory();
     const delayOf = (search: ScheduledSearch) => {
@@ -204,10 +214,11 @@ export class Scheduler {
   }
 
   /**
-   * Takes the memory from the provers with the lowest shares, until the remaining searches fit into the memory.
+   * Takes the memory from the provers with the lowest shares, until the remaining searches fit into
+   * the memory.
    *
-   * @param finishing - A search that has found all its states. It keeps its memory, usually even at the cost of the
-   *   prover with the highest share.
+   * @param finishing - A search that has found all its states. It keeps its memory, usually even at
+   *   the cost of the prover with the highest share.
    */
   #freeMemory(finishing?: ScheduledSearch): void {
     const bytesMax = sharedBytesFraction * (this.ledger.options.bytesMax ?? Infinity);
@@ -225,13 +236,16 @@ export class Scheduler {
     }
   }
 
-  /** Starts a search, unless it has started already, and returns it. Undefined if the search doesn't suit the model. */
+  /**
+   * Starts a search, unless it has started already, and returns it. Undefined if the search doesn't
+   * suit the model.
+   */
   #start(search: ScheduledSearch): SlicedSearch | undefined {
     const { policy, variant } = search;
     if (this.#started.has(search)) return this.#started.get(search);
-    // Sharing local steps between searches costs time. So sharing isn't turned on for a first search whose result the
-    // caller wants, for a single process, or for a model with clocks, since a step that reads the clock is never
-    // shared.
+    // Sharing local steps between searches costs time. So sharing isn't turned on for a first
+    // search whose result the caller wants, for a single process, or for a model with clocks, since
+    // a step that reads the clock is never shared.
     const isFirst = search === this.ledger.searches[0] || variant.timing !== 'declared';
     const { processes } = variant.model;
     if (!(isFirst && variant.wantsPlainResult) && processes.length > 1 && !hasClocks(variant.model))
@@ -262,8 +276,8 @@ export class Scheduler {
           this.#conclude(search, sliced.outcome(isCut ? 'statesMax' : undefined), 'finished');
           return;
         }
-        // A search that has found all its states isn't interrupted for other searches. It only has to decide the
-        // properties, which takes work in proportion to what it has done already.
+        // A search that has found all its states isn't interrupted for other searches. It only has
+        // to decide the properties, which takes work in proportion to what it has done already.
         const isFinishing = sliced.run?.search.ending !== undefined;
         if (isFinishing) this.#freeMemory(search);
         yield* this.#pause(search, sliced);
@@ -281,8 +295,8 @@ export class Scheduler {
   }
 
   /**
-   * A running total whose rise during a turn is the work of that turn. A local step counts less if it was reused from
-   * another search.
+   * A running total whose rise during a turn is the work of that turn. A local step counts less if
+   * it was reused from another search.
    */
   #countedWork({ work, localSteps }: SlicedSearch): number {
     const reusedCount = this.ledger.steps?.reused ?? 0;
@@ -297,14 +311,15 @@ export class Scheduler {
     search.status = sliced.status();
     search.facts = sliced.facts?.() ?? [];
     search.progress = sliced.progress();
-    // Only record the transitions of a search that hasn't wrongly dropped a message as obsolete. Otherwise it has tried
-    // deliveries that may be impossible.
+    // Only record the transitions of a search that hasn't wrongly dropped a message as obsolete.
+    // Otherwise it has tried deliveries that may be impossible.
     const isSure = tables !== undefined && tables.obsolete?.wrong === undefined;
     if (isSure && tables.model.time.tick === model.time.tick) reached.addSteps(tables);
   }
 
   /**
-   * Takes the work of a turn from the credit of its search, and divides it among all running searches by their shares.
+   * Takes the work of a turn from the credit of its search, and divides it among all running
+   * searches by their shares.
    */
   #charge(search: ScheduledSearch, work: number): void {
     const running = this.#running;
@@ -316,7 +331,10 @@ export class Scheduler {
     }
   }
 
-  /** Tells the caller the progress, lets other tasks run, and notes whether the caller stops the check. */
+  /**
+   * Tells the caller the progress, lets other tasks run, and notes whether the caller stops the
+   * check.
+   */
   *#pause(search: ScheduledSearch, sliced: SlicedSearch): Waiting<void> {
     const { ledger } = this;
     const { pause, isShortOfMemory, isOutOfTime } = ledger.options;
@@ -332,7 +350,10 @@ export class Scheduler {
     if (signal?.aborted === true || isTimeUp?.() === true) this.ledger.stop ??= 'interrupted';
   }
 
-  /** Stops a search that hasn't finished, and records what it has found so far if the result may need that. */
+  /**
+   * Stops a search that hasn't finished, and records what it has found so far if the result may
+   * need that.
+   */
   #stop(search: ScheduledSearch): void {
     const { ledger } = this;
     const isCounted = needsCounts(search);
@@ -374,8 +395,8 @@ export class Scheduler {
   }
 
   /**
-   * Handles an error that a search has thrown. Depending on the error, the check goes on with another variant, goes on
-   * without that search, or ends.
+   * Handles an error that a search has thrown. Depending on the error, the check goes on with
+   * another variant, goes on without that search, or ends.
    */
   #fail(search: ScheduledSearch, error: unknown): void {
     const { ledger } = this;
@@ -386,7 +407,8 @@ export class Scheduler {
     if (variant.whyUnsearchable !== undefined) this.#discard(variant);
     if (variants !== undefined) return;
     if (!(error instanceof FaultlineError) || search === ledger.primary.first) throw error;
-    // These errors only show that a search doesn't suit the model, such as symmetry for processes that aren't alike.
+    // These errors only show that a search doesn't suit the model, such as symmetry for processes
+    // that aren't alike.
     if (['FL403', 'FL404'].includes(error.code)) search.refusal = error.problem;
     else ledger.error ??= error;
   }
@@ -400,8 +422,8 @@ function shareOf(search: ScheduledSearch): WorkShare | undefined {
 }
 
 /**
- * The work of a search's next turn. Random runs in the background get short turns, because they gain nothing from
- * keeping the processor's caches warm.
+ * The work of a search's next turn. Random runs in the background get short turns, because they
+ * gain nothing from keeping the processor's caches warm.
  */
 function turnWorkOf(search: ScheduledSearch): number {
   return isBackgroundSampling(search) ? workOf.slice : workLimits.turn;

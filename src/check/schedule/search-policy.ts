@@ -1,6 +1,7 @@
 /**
- * What the schedule knows about a search: its policy, which is fixed, and a record of what it has done so far.
- * Each policy has a file in `policies/`. `docs/how-it-works/12-choosing-searches.md` gives an overview.
+ * What the schedule knows about a search: its policy, which is fixed, and a record of what it has
+ * done so far. Each policy has a file in `policies/`. `docs/how-it-works/12-choosing-searches.md`
+ * gives an overview.
  */
 import type { CheckProgress } from '../../engine/verdict/verdict.ts';
 import type { Property } from '../../protocol/property.ts';
@@ -12,11 +13,13 @@ import type { CheckLedger } from './check-ledger.ts';
 import type { Variant } from './variant.ts';
 
 /**
- * One row of the table of searches: what a search can decide, when it is due, its share of the work, and when it ends.
+ * One row of the table of searches: what a search can decide, when it is due, its share of the
+ * work, and when it ends.
  */
 export interface SearchPolicy {
   /**
-   * The search's name in results. `budgets` is no search of its own: it lets the others check the model with budgets.
+   * The search's name in results. `budgets` is no search of its own: it lets the others check the
+   * model with budgets.
    */
   readonly name: SearchName | 'budgets';
   /** What the search has proved if it ends without a counterexample. */
@@ -25,20 +28,27 @@ export interface SearchPolicy {
   /** What one item that the search stores stands for. Undefined if an item is a single state. */
   readonly stores?: 'sets of states' | 'any number of copies';
   /**
-   * The cost of a state, relative to the plain search. Only the breadth-first searches that try to visit all states
-   * have a cost, because only their progress can be compared depth by depth.
+   * The cost of a state, relative to the plain search. Only the breadth-first searches that try to
+   * visit all states have a cost, because only their progress can be compared depth by depth.
    */
   readonly stateCost?: number;
   /**
-   * Whether the search drops obsolete messages. Its trace to a deadlock must still deliver them, so that trace may not
-   * be the shortest.
+   * Whether the search drops obsolete messages. Its trace to a deadlock must still deliver them, so
+   * that trace may not be the shortest.
    */
   readonly dropsObsolete?: true;
-  /** Whether the search can go on after a chart has used a delay that isn't a multiple of the tick. */
+  /**
+   * Whether the search can go on after a chart has used a delay that isn't a multiple of the tick.
+   */
   readonly needsNoTick?: true;
-  /** Whether an option such as `symbolic` has asked for this search. No other search then joins it. */
+  /**
+   * Whether an option such as `symbolic` has asked for this search. No other search then joins it.
+   */
   readonly runsAlone?: true;
-  /** Gives the search's name in results, if that name depends on the variant. By default, it is `name`. */
+  /**
+   * Gives the search's name in results, if that name depends on the variant. By default, it is
+   * `name`.
+   */
   readonly nameOn?: ((variant: Variant) => SearchName) | undefined;
 
   /**
@@ -48,26 +58,37 @@ export interface SearchPolicy {
    */
   readonly dueOn: (ledger: CheckLedger, earlier: readonly ScheduledSearch[]) => readonly Variant[];
   /**
-   * Starts the search on a variant, just before its first turn. Returns a reason instead if it doesn't suit the model.
+   * Starts the search on a variant, just before its first turn. Returns a reason instead if it
+   * doesn't suit the model.
    */
   readonly start: (variant: Variant) => SlicedSearch | string;
   /**
-   * The share of the next turns that a running search gets. The schedule asks after every turn, unless `ends` is true.
+   * The share of the next turns that a running search gets. The schedule asks after every turn,
+   * unless `ends` is true.
    */
   readonly share: (search: ScheduledSearch) => WorkShare;
   /** Whether a running search should be stopped, although it hasn't finished. */
   readonly ends: (search: ScheduledSearch) => boolean;
-  /** Whether all searches of a variant should give up. Only the policy of the variant's first search is asked. */
+  /**
+   * Whether all searches of a variant should give up. Only the policy of the variant's first search
+   * is asked.
+   */
   readonly givesUpOn?: (variant: Variant) => boolean;
-  /** Whether the search should hand back its turn after this slice, although the turn has work left. */
+  /**
+   * Whether the search should hand back its turn after this slice, although the turn has work left.
+   */
   readonly endsTurn?: (search: ScheduledSearch, sliced: SlicedSearch) => boolean;
 
   /**
-   * Whether this search refuses to give its memory to another search that has found all its states, and only has to
-   * decide the properties. The schedule only asks the prover with the highest share.
+   * Whether this search refuses to give its memory to another search that has found all its states,
+   * and only has to decide the properties. The schedule only asks the prover with the highest
+   * share.
    */
   readonly keepsMemory?: (search: ScheduledSearch) => boolean;
-  /** Stops the search because others need its memory. By default, the search reports nothing and is postponed. */
+  /**
+   * Stops the search because others need its memory. By default, the search reports nothing and is
+   * postponed.
+   */
   readonly evict?: (search: ScheduledSearch, sliced: SlicedSearch) => Eviction | undefined;
 }
 
@@ -88,8 +109,8 @@ export interface WorkShare {
 /** The shares of the work that most policies choose from. */
 export const shares = {
   /**
-   * The share of a search that gets nearly all the work. While a search has it, no helper and no check with budgets
-   * starts.
+   * The share of a search that gets nearly all the work. While a search has it, no helper and no
+   * check with budgets starts.
    */
   lead: { weight: 40, isAwaited: true },
   /** The share of the search that will most likely give the result. */
@@ -99,24 +120,29 @@ export const shares = {
   /** The share of a search that may find something, but isn't needed for the result. */
   background: { weight: 0.05, isAwaited: false },
   /**
-   * The share of a search that gets no work for now. It keeps its states, so that it can report them or go on later.
+   * The share of a search that gets no work for now. It keeps its states, so that it can report
+   * them or go on later.
    */
   paused: { weight: 0, isAwaited: false },
 } satisfies Record<string, WorkShare>;
 
 /**
- * The record of one search on one variant: its share, its work and its findings. It remains after the search has ended.
+ * The record of one search on one variant: its share, its work and its findings. It remains after
+ * the search has ended.
  */
 export class ScheduledSearch {
   readonly policy: SearchPolicy;
   readonly name: SearchPolicy['name'];
   readonly variant: Variant;
   /**
-   * A `postponed` search has given its memory to a more promising one, and starts again if all others fail. An
-   * `abandoned` search was stopped before it had finished.
+   * A `postponed` search has given its memory to a more promising one, and starts again if all
+   * others fail. An `abandoned` search was stopped before it had finished.
    */
   state: 'running' | 'postponed' | 'finished' | 'abandoned' = 'running';
-  /** The share of the work that the search's policy has last given it. Undefined if the policy ends the search. */
+  /**
+   * The share of the work that the search's policy has last given it. Undefined if the policy ends
+   * the search.
+   */
   share: WorkShare | undefined;
   /** The work that the search has done in all its turns. `workOf` defines the unit. */
   work = 0;
@@ -162,7 +188,9 @@ export function mayProve({ policy, state }: ScheduledSearch): boolean {
   return policy.proves !== 'nothing' && (state === 'running' || state === 'postponed');
 }
 
-/** Whether a search is a running or postponed prover, and the check can't end before it has ended. */
+/**
+ * Whether a search is a running or postponed prover, and the check can't end before it has ended.
+ */
 export function isAwaitedProver(search: ScheduledSearch): boolean {
   return mayProve(search) && search.share?.isAwaited === true;
 }

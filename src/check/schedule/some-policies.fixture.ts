@@ -12,7 +12,10 @@ const patientPlain: SearchPolicy = {
   },
 };
 
-/** Only some rows of the table of searches. Unless the plain search is among them, it lets the others decide whatever they can. */
+/**
+ * Only some rows of the table of searches. Unless the plain search is among them, it lets the
+ * others decide whatever they can.
+ */
 export function only(
   names: readonly SearchPolicy['name'][],
 ): Pick<SchedulerSettings, 'policies' | 'first'> {

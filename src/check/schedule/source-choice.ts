@@ -1,15 +1,20 @@
 /**
- * Chooses the stimuli and timers ("sources") that get budgets. A set of sources can only stop the growth if it has one
- * source of each run that has shown growth. So the candidates are the smallest such sets. If the model still grows with
- * a candidate, the run that shows this narrows the choice further.
+ * Chooses the stimuli and timers ("sources") that get budgets. A set of sources can only stop the
+ * growth if it has one source of each run that has shown growth. So the candidates are the smallest
+ * such sets. If the model still grows with a candidate, the run that shows this narrows the choice
+ * further.
  *
- * Source: the hitting sets of Reiter, "A theory of diagnosis from first principles", AI 32(1), 1987.
+ * Source: the hitting sets of Reiter, "A theory of diagnosis from first principles", AI
+ * 32(1), 1987.
  */
 import { budgetFor, type WorkSource } from '../../protocol/budgets.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { GrowthSource } from '../../searches/growth.ts';
 
-/** Proposes sets of stimuli and timers whose budgets may stop a model's growth, the smallest sets first. */
+/**
+ * Proposes sets of stimuli and timers whose budgets may stop a model's growth, the smallest sets
+ * first.
+ */
 export class SourceChoice {
   readonly #model: Model;
   /** The stimuli and timers of all runs that have shown growth, the likeliest cause first. */
@@ -25,7 +30,8 @@ export class SourceChoice {
   /**
    * Notes the stimuli and timers of a run in which a value keeps growing.
    *
-   * @param limited - The sources that had a budget in that run, so that they haven't caused its growth.
+   * @param limited - The sources that had a budget in that run, so that they haven't caused its
+   *   growth.
    */
   addRun(sources: readonly GrowthSource[], limited: readonly WorkSource[] = []): void {
     const free = sources.filter(
@@ -42,8 +48,8 @@ export class SourceChoice {
   }
 
   /**
-   * The best set of stimuli and timers that hasn't been given budgets yet. Undefined if none is left, as when messages
-   * alone drive the growth.
+   * The best set of stimuli and timers that hasn't been given budgets yet. Undefined if none is
+   * left, as when messages alone drive the growth.
    */
   next(): readonly GrowthSource[] | undefined {
     const sets = this.#hittingSets().filter((set) => !this.#tried.has(set.join()));
@@ -56,9 +62,9 @@ export class SourceChoice {
   }
 
   /**
-   * The sets of stimuli and timers whose budgets could stop the growth: each has at least one stimulus or timer of
-   * every run that has shown growth. A set is a sorted list of indices into `#sources`. The smallest such sets are
-   * included.
+   * The sets of stimuli and timers whose budgets could stop the growth: each has at least one
+   * stimulus or timer of every run that has shown growth. A set is a sorted list of indices into
+   * `#sources`. The smallest such sets are included.
    */
   #hittingSets(): (readonly number[])[] {
     let sets: (readonly number[])[] = [[]];
@@ -82,8 +88,9 @@ export class SourceChoice {
   }
 
   /**
-   * Whether Faultline may give a stimulus or timer a budget. It may not if the user has set one already, or for a timer
-   * without a delay in a timed model, whose budget would end all runs at once.
+   * Whether Faultline may give a stimulus or timer a budget. It may not if the user has set one
+   * already, or for a timer without a delay in a timed model, whose budget would end all runs at
+   * once.
    */
   #mayLimit(source: GrowthSource): boolean {
     const isInstant = source.delayMs === 0 && this.#model.time.timeouts === 'timed';
@@ -91,12 +98,16 @@ export class SourceChoice {
   }
 }
 
-/** At most this many sets of stimuli and timers are kept as candidates. A check has the time to try about twenty. */
+/**
+ * At most this many sets of stimuli and timers are kept as candidates. A check has the time to try
+ * about twenty.
+ */
 const setsMax = 1000;
 
 /**
- * The penalty for giving a stimulus or timer a budget. The set with the lowest sum is tried first. Any single one is
- * cheaper than a pair, except for a timer in a timed model, whose budget also limits the time.
+ * The penalty for giving a stimulus or timer a budget. The set with the lowest sum is tried first.
+ * Any single one is cheaper than a pair, except for a timer in a timed model, whose budget also
+ * limits the time.
  */
 const costs = { stimulus: 1000, fairStimulus: 1200, timer: 1400, timedTimer: 10_000 };
 
@@ -105,7 +116,8 @@ function isSame(one: WorkSource, other: WorkSource): boolean {
 }
 
 /**
- * Whether some property assumes fairness for a stimulus, so that a budget for that stimulus would cut off fair runs.
+ * Whether some property assumes fairness for a stimulus, so that a budget for that stimulus would
+ * cut off fair runs.
  */
 function isAssumedFair({ properties }: Model, { name }: WorkSource): boolean {
   return Object.values(properties)

@@ -1,7 +1,7 @@
 /**
- * A variant is the model of a check with one treatment of time, such as a shorter tick. Each search runs on one
- * variant. A model that reads no clock usually has a single one, apart from those of zones, of the climb and of
- * the budgets.
+ * A variant is the model of a check with one treatment of time, such as a shorter tick. Each search
+ * runs on one variant. A model that reads no clock usually has a single one, apart from those of
+ * zones, of the climb and of the budgets.
  */
 import { newInference, type Inference } from '../../engine/system/live-messages.ts';
 import { endsSearch } from '../../engine/verdict/verdict.ts';
@@ -23,20 +23,24 @@ export type Timing =
   /** The clock stands still, and the stored times move into the past. */
   | 'aging'
   | GridDirection
-  /** Time runs up to a horizon beyond the model's longest delay. Only random walks search this variant. */
+  /**
+   * Time runs up to a horizon beyond the model's longest delay. Only random walks search this
+   * variant.
+   */
   | 'sampled'
   /** Time runs without any horizon. Only the climb searches this variant. */
   | 'endless'
   /**
-   * The variant stands for the checks with budgets that Faultline has chosen. Each of those has variants of its own.
+   * The variant stands for the checks with budgets that Faultline has chosen. Each of those has
+   * variants of its own.
    */
   | 'budgets'
   /** Time is measured in ranges of milliseconds instead of ticks, for the zone search. */
   | 'zones';
 
 /**
- * How a further grid improves on the last one: its horizon is longer, its tick is shorter, or aging keeps stored times
- * exact further into the past.
+ * How a further grid improves on the last one: its horizon is longer, its tick is shorter, or aging
+ * keeps stored times exact further into the past.
  */
 export type GridDirection = 'longer grid' | 'finer grid' | 'older grid';
 
@@ -47,15 +51,18 @@ export class Variant {
   readonly model: Model;
   readonly options: AsyncCheckOptions;
   /**
-   * The earlier variant that this one replaces, for example because its horizon was too short. The scopes of the
-   * earlier variant are removed from the ledger, but its counterexamples and facts remain.
+   * The earlier variant that this one replaces, for example because its horizon was too short. The
+   * scopes of the earlier variant are removed from the ledger, but its counterexamples and facts
+   * remain.
    */
   readonly replaces: Variant | undefined;
   /** What the searches of this variant have learned together about obsolete messages. */
   readonly inference: Inference;
   /** Why no search can handle this variant, as a clause for the result. */
   whyUnsearchable: string | undefined;
-  /** Whether a step or a property has given another result when it was repeated half a tick later. */
+  /**
+   * Whether a step or a property has given another result when it was repeated half a tick later.
+   */
   tellsHalfTicks = false;
 
   constructor(
@@ -76,8 +83,8 @@ export class Variant {
   }
 
   /**
-   * The search with which this variant began. For a variant in ticks, it is the plain search unless an option names
-   * another.
+   * The search with which this variant began. For a variant in ticks, it is the plain search unless
+   * an option names another.
    */
   get first(): ScheduledSearch | undefined {
     return this.ledger.searches.find(({ variant }) => variant === this);
@@ -91,32 +98,41 @@ export class Variant {
     return this.searches.flatMap(({ outcome }) => outcome ?? []);
   }
 
-  /** The work done on this variant and on all others with the same timing, such as those that it replaces. */
+  /**
+   * The work done on this variant and on all others with the same timing, such as those that it
+   * replaces.
+   */
   get work(): number {
     return this.ledger.work(this.timing);
   }
 
-  /** The caller's limit, such as `statesMax`, that has most recently ended a search of this variant. */
+  /**
+   * The caller's limit, such as `statesMax`, that has most recently ended a search of this variant.
+   */
   get limit(): EarlyEnding | undefined {
     return this.searches.findLast(({ limit }) => limit)?.limit;
   }
 
-  /** Whether this is the variant that the options describe, and not a further one that the schedule has added. */
+  /**
+   * Whether this is the variant that the options describe, and not a further one that the schedule
+   * has added.
+   */
   get isPrimary(): boolean {
     return this.timing === 'declared' || this.timing === 'horizon';
   }
 
   /**
-   * Whether this variant is a grid with a shorter tick or more time, which the check tries after the other provers have
-   * ended.
+   * Whether this variant is a grid with a shorter tick or more time, which the check tries after
+   * the other provers have ended.
    */
   get isFurtherGrid(): boolean {
     return this.timing.endsWith(' grid');
   }
 
   /**
-   * Whether the caller wants the plain search's numbers of states and shortest traces, as the library and `--json` do
-   * by default. A caller that sets `statesMax` does, too, because that limit is about the states of the plain search.
+   * Whether the caller wants the plain search's numbers of states and shortest traces, as the
+   * library and `--json` do by default. A caller that sets `statesMax` does, too, because that
+   * limit is about the states of the plain search.
    */
   get wantsPlainResult(): boolean {
     return this.options.search !== 'auto' || this.options.statesMax !== undefined;
@@ -126,7 +142,8 @@ export class Variant {
   get allowsHelpers(): boolean {
     const { options, model } = this;
     if (this.isPrimary && this.ledger.settings.first?.runsAlone === true) return false;
-    // Helpers, such as the covering search, only join the variant that the options describe, or a variant with aging.
+    // Helpers, such as the covering search, only join the variant that the options describe, or a
+    // variant with aging.
     if (!this.isPrimary && model.clocks?.ages === undefined) return false;
     const modes = ['auto', ...modesIn(options)] as const;
     return options.search !== 'breadth-first' && takesTurns(modes, model.protocol);
@@ -148,27 +165,36 @@ export class Variant {
   }
 
   /**
-   * The entries for the scopes that the searches of this variant have covered, whether or not they could decide the
-   * property there.
+   * The entries for the scopes that the searches of this variant have covered, whether or not they
+   * could decide the property there.
    */
   get scopes(): readonly (NoRun | Undecided)[] {
     const entries = entriesOfSearches(this.searches);
     return [...ofKind(entries, 'no run'), ...ofKind(entries, 'undecided')];
   }
 
-  /** Whether some search of this variant has only covered the runs with a limited number of copies of each message. */
+  /**
+   * Whether some search of this variant has only covered the runs with a limited number of copies
+   * of each message.
+   */
   get hasCopyBound(): boolean {
     return this.scopes.some(({ within }) => within.copies !== undefined);
   }
 
-  /** Whether a search of this variant has visited all its states, without a bound on the length of runs. */
+  /**
+   * Whether a search of this variant has visited all its states, without a bound on the length of
+   * runs.
+   */
   get hasUncutRuns(): boolean {
     return this.outcomes.some(
       ({ ending, bound, frontier }) => ending === 'complete' && !bound && frontier === 0,
     );
   }
 
-  /** Whether this variant has a violation at which a search stops. A finer grid may still dismiss that violation. */
+  /**
+   * Whether this variant has a violation at which a search stops. A finer grid may still dismiss
+   * that violation.
+   */
   get isViolated(): boolean {
     const entries = entriesOfSearches(this.searches);
     const suspected = ofKind(entries, 'suspicion').filter(({ violation }) => violation);
@@ -178,8 +204,8 @@ export class Variant {
   }
 
   /**
-   * Whether some search has visited all states of this variant. A search with a bound, such as on the copies of a
-   * message, counts only if it can decide every property that is still open.
+   * Whether some search has visited all states of this variant. A search with a bound, such as on
+   * the copies of a message, counts only if it can decide every property that is still open.
    */
   get isExplored(): boolean {
     return this.searches.some(
@@ -190,16 +216,19 @@ export class Variant {
     );
   }
 
-  /** Whether the searches have decided all properties of this variant, or have stopped at a violation. */
+  /**
+   * Whether the searches have decided all properties of this variant, or have stopped at a
+   * violation.
+   */
   get isOver(): boolean {
     if (this.options.keepGoing !== true && this.isViolated) return true;
     return this.isExplored && this.open.length === 0;
   }
 
   /**
-   * Whether this variant is decided: it has a violation, or its searches have finished. A search that only finished
-   * within a bound on runs that Faultline has chosen doesn't count. Nor does one that has left a property undecided
-   * because it limited the copies of each message.
+   * Whether this variant is decided: it has a violation, or its searches have finished. A search
+   * that only finished within a bound on runs that Faultline has chosen doesn't count. Nor does one
+   * that has left a property undecided because it limited the copies of each message.
    */
   get isDecided(): boolean {
     const hasChosenBound = this.outcomes.some(({ bound }) => bound?.isChosen);

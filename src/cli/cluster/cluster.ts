@@ -62,10 +62,11 @@ export function clusterOf(given: CheckInput, protocol: Protocol): ClusterShare |
 }
 
 /**
- * Searches a model together with other processes. All have the same outcome, so only one of them prints the result.
+ * Searches a model together with other processes. All have the same outcome, so only one of them
+ * prints the result.
  *
- * @throws FaultlineError `FL408` if the server can't be used or every shard has a process, and whatever `searchTogether`
- * throws.
+ * @throws FaultlineError `FL408` if the server can't be used or every shard has a process, and
+ *   whatever `searchTogether` throws.
  */
 export async function searchInCluster(
   spec: string,
@@ -192,7 +193,10 @@ export interface ShardTask {
   readonly cluster: Cluster;
 }
 
-/** A message from a shard's thread: the shard that it has claimed, if any was free, or the error that has stopped it. */
+/**
+ * A message from a shard's thread: the shard that it has claimed, if any was free, or the error
+ * that has stopped it.
+ */
 export type FromShardThread =
   | { readonly shard: number | undefined }
   | { readonly error: Pick<FaultlineError, 'code' | 'problem' | 'fix'> };
@@ -223,7 +227,8 @@ class ShardThreads {
     const options = { workerData: task, stdout: true, stderr: true };
     this.#workers = Array.from(
       { length: count },
-      // The threads' output is discarded, because this thread already prints whatever the spec prints.
+      // The threads' output is discarded, because this thread already prints whatever the spec
+      // prints.
       () => new Worker(modulePath('cli/cluster/shard-thread'), options),
     );
     this.#shards = Promise.all(this.#workers.map((worker) => this.#shardOf(worker)));

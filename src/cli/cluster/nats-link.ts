@@ -47,7 +47,10 @@ const unsentMax = 64;
 const readAheadMax = 64;
 /** The maximum number of bytes that a frame needs besides its integers. */
 const headBytesMax = 1000;
-/** The errors of a message that is refused for good: the stream is full, for example, or the message too large. */
+/**
+ * The errors of a message that is refused for good: the stream is full, for example, or the message
+ * too large.
+ */
 const finalErrors = ['JetStreamApiError', 'InvalidArgumentError', 'PermissionViolationError'];
 const retryMs = 500;
 const heartbeatMs = 1000;
@@ -57,7 +60,8 @@ const answerMsMax = 5000;
 /**
  * Joins a job, and takes a shard that no process works on.
  *
- * One stream keeps all notes and frames, so that a process that replaces another one can read them again.
+ * One stream keeps all notes and frames, so that a process that replaces another one can read them
+ * again.
  *
  * @param firstShard - Shards before this one are left to others.
  * @returns Undefined if every shard has a process.
@@ -127,8 +131,8 @@ export async function connectCluster(
 }
 
 /**
- * Watches for what the server refuses. It doesn't answer such a request, so the refusal would look like a timeout, or like
- * a shard that has a process.
+ * Watches for what the server refuses. It doesn't answer such a request, so the refusal would look
+ * like a timeout, or like a shard that has a process.
  */
 function firstRefusal(connection: NatsConnection): () => Error | undefined {
   let first: Error | undefined;
@@ -179,7 +183,10 @@ export function urlOf(url: string): URL {
   );
 }
 
-/** Decodes the percent escapes of a text. Undefined if it is malformed. The result has to be returned, because the bundler removes a call whose result is unused. */
+/**
+ * Decodes the percent escapes of a text. Undefined if it is malformed. The result has to be
+ * returned, because the bundler removes a call whose result is unused.
+ */
 function decode(text: string): string | undefined {
   try {
     return decodeURIComponent(text);
@@ -247,7 +254,8 @@ async function claimShard(
   const claims = new Map(lastClaims);
   let vacant = await areVacant([...claims.keys()]);
   if (vacant.some((shard) => claims.get(shard) !== 0)) {
-    // A claimed shard may only look vacant: its process may have just claimed it, or may be reconnecting. So wait and look again.
+    // A claimed shard may only look vacant: its process may have just claimed it, or may be
+    // reconnecting. So wait and look again.
     await delay(3 * retryMs);
     vacant = await areVacant(vacant);
   }
@@ -273,7 +281,9 @@ function shardsFrom(first: number, count: number): readonly number[] {
   return Array.from({ length: count }, (_, shard) => shard).slice(first);
 }
 
-/** The shards that no process works on. A process listens for its shard as long as it is connected. */
+/**
+ * The shards that no process works on. A process listens for its shard as long as it is connected.
+ */
 async function vacantAmong(
   connection: NatsConnection,
   prefix: string,
@@ -329,7 +339,8 @@ class NatsLink implements ClusterLink {
 
   tell(note: Note): void {
     this.#enqueue(async () => {
-      // Wait for the earlier frames first, so that a process that reads this note can also read them.
+      // Wait for the earlier frames first, so that a process that reads this note can also read
+      // them.
       await Promise.all(this.#unconfirmed);
       this.#unconfirmed = [];
       await this.#publish('notes', Buffer.from(JSON.stringify(note)));
@@ -416,8 +427,8 @@ class NatsLink implements ClusterLink {
   }
 
   /**
-   * Sends a message until the server confirms it. The server recognizes a second copy by its id, but only for two minutes;
-   * after that, the readers recognize it.
+   * Sends a message until the server confirms it. The server recognizes a second copy by its id,
+   * but only for two minutes; after that, the readers recognize it.
    */
   async #publish(subject: string, data: Uint8Array): Promise<void> {
     this.#sentCount += 1;

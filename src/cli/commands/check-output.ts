@@ -152,7 +152,10 @@ export function skippedLines(skipped: readonly string[], { columns, palette }: T
   return wrap(onOneLine(`Left out by --only: ${skipped.join(', ')}.`), columns).map(palette.warn);
 }
 
-/** The stream for the verdict. With a trace format for another program, the trace gets stdout and the verdict goes to stderr. */
+/**
+ * The stream for the verdict. With a trace format for another program, the trace gets stdout and
+ * the verdict goes to stderr.
+ */
 function reportStream({ format }: Output): NodeJS.WriteStream {
   return isExchangeFormat(format) ? process.stderr : process.stdout;
 }
@@ -259,7 +262,10 @@ function sayHowToContinue(
   }
 }
 
-/** Other searches are only suggested after this many states. A smaller search was cut short on purpose. */
+/**
+ * Other searches are only suggested after this many states. A smaller search was cut short on
+ * purpose.
+ */
 const largeStatesMin = 10_000;
 
 /** Names the flags that have kept other searches from helping one that didn't finish. */

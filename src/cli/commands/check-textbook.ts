@@ -14,8 +14,8 @@ import { explainTrace } from '../../traces/simulation/explain-trace.ts';
 import { writeLine, type CheckRequest } from './check-output.ts';
 
 /**
- * Returns a function that replaces the counterexample of a property by the first of its textbook runs that fits the model.
- * JSON and `--verbose` keep the counterexample that the search has found.
+ * Returns a function that replaces the counterexample of a property by the first of its textbook
+ * runs that fits the model. JSON and `--verbose` keep the counterexample that the search has found.
  */
 export function preferringTextbookRuns(request: CheckRequest) {
   const {
@@ -26,7 +26,8 @@ export function preferringTextbookRuns(request: CheckRequest) {
   const known = new Map<string, Trace | undefined>();
   const firstFitting = (property: PropertyResult, found: Trace) =>
     textbookTrace(found, { spec, property }, ({ title }, { problem }) => {
-      // A textbook run that doesn't fit the model is only worth a message if its slide was requested.
+      // A textbook run that doesn't fit the model is only worth a message if its slide was
+      // requested.
       if (output.format === 'svg')
         writeLine(
           process.stderr,
@@ -51,12 +52,16 @@ function showsTextbookRuns({ given, output }: CheckRequest): boolean {
   return output.format !== 'json' && given.options.verbose !== true;
 }
 
-/** The limit on states for the short search that accompanies a replayed violation, because the audits need the steps of a search. */
+/**
+ * The limit on states for the short search that accompanies a replayed violation, because the
+ * audits need the steps of a search.
+ */
 const shortStatesMax = 500;
 
 /**
- * Runs a search, but cuts it short if a textbook run already proves the violation that the model's mutation should cause.
- * The check would show that run anyway. If an option limits the search or asks for more, the search runs as usual.
+ * Runs a search, but cuts it short if a textbook run already proves the violation that the model's
+ * mutation should cause. The check would show that run anyway. If an option limits the search or
+ * asks for more, the search runs as usual.
  */
 export async function searchUnlessTold(
   request: CheckRequest,
@@ -96,7 +101,10 @@ const searchOptions = [
   'profile',
 ] as const;
 
-/** A textbook run that a complete search would also accept as a violation: it is finite, and within the model's bounds. */
+/**
+ * A textbook run that a complete search would also accept as a violation: it is finite, and within
+ * the model's bounds.
+ */
 function replayedViolation(model: Model, name: string, spec: string): LedgerEntry | undefined {
   const declared = model.properties[name];
   if (declared === undefined || showsWitness(declared.kind)) return undefined;

@@ -84,7 +84,10 @@ interface SearchSetup {
   readonly faultsMax: number | undefined;
 }
 
-/** Reads and checks the options of the search. What few checks need is loaded for them only: the others start faster. */
+/**
+ * Reads and checks the options of the search. What few checks need is loaded for them only: the
+ * others start faster.
+ */
 async function setUpSearch({ given, found, protocol, output }: CheckRequest): Promise<SearchSetup> {
   const { written } = given;
   const chosen = chooseSearch(given, protocol, output.format === 'json');
@@ -111,7 +114,10 @@ async function setUpSearch({ given, found, protocol, output }: CheckRequest): Pr
   return { chosen, options, cluster, faultsMax };
 }
 
-/** Runs the plan. The traces are saved before the result is explained, because that can fail or take long. */
+/**
+ * Runs the plan. The traces are saved before the result is explained, because that can fail or take
+ * long.
+ */
 async function checkAndSave(request: CheckRequest, { chosen, options, cluster }: SearchSetup) {
   const { found, protocol, output } = request;
   const elapsedSeconds = startTimer();
@@ -254,11 +260,19 @@ function searchVisibly(
   );
 }
 
-/** The processor time after which a check reports what keeps growing. Most checks end before that. */
+/**
+ * The processor time after which a check reports what keeps growing. Most checks end before that.
+ */
 const growthAfterMs = 5000;
-/** Like {@link growthAfterMs}, for a model with a constraint. It is longer, because a constraint ends most growth eventually. */
+/**
+ * Like {@link growthAfterMs}, for a model with a constraint. It is longer, because a constraint
+ * ends most growth eventually.
+ */
 const boundedGrowthAfterMs = 12_000;
-/** A search that has taken this much processor time names the parts of the state with the most values. */
+/**
+ * A search that has taken this much processor time names the parts of the state with the most
+ * values.
+ */
 const largestAfterMs = 10_000;
 
 /** `faultline check --faults-up-to`. */

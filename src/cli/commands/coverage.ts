@@ -22,7 +22,8 @@ const otherOptions = ['spec', 'statesMax', 'events', 'json', 'ascii', 'color'] a
 export const coverageCommand: CommandRun<CoverageInput> = async (typed) => {
   const records = readCoverage(typed.argument);
   const openFor = (group: readonly CoverageRecord[]) => {
-    // Prefer a record that isn't from a test, because tests know only the id of a protocol, and not its file.
+    // Prefer a record that isn't from a test, because tests know only the id of a protocol, and not
+    // its file.
     const named = group.find(({ source }) => source !== 'tests') ?? group[0];
     return openSpec(typed, typed.options.spec ?? named?.spec);
   };
@@ -49,7 +50,10 @@ export const coverageCommand: CommandRun<CoverageInput> = async (typed) => {
   return exitCodes.holds;
 };
 
-/** The records of each protocol, in the order of the file: all together, or by parameters and mutation. */
+/**
+ * The records of each protocol, in the order of the file: all together, or by parameters and
+ * mutation.
+ */
 function grouped(
   records: readonly CoverageRecord[],
   isOneModel: boolean,

@@ -31,7 +31,10 @@ export interface DocsTask {
   readonly task: ProtocolTask;
 }
 
-/** The options with which the checks of a spec show their progress, react to Ctrl-C, and use the pool. */
+/**
+ * The options with which the checks of a spec show their progress, react to Ctrl-C, and use the
+ * pool.
+ */
 type VisibleOptions = (
   found: FoundSpec,
 ) => Promise<Omit<StudyOptions, 'statesMax' | 'mutationStatesMax'>>;
@@ -78,14 +81,17 @@ export function withChecks<Result>(
   );
 }
 
-/** The checks of this many protocols run at once. More would delay the first page, and hold more results in memory. */
+/**
+ * The checks of this many protocols run at once. More would delay the first page, and hold more
+ * results in memory.
+ */
 const openMax = 4;
 
 /**
  * Documents protocols. Their checks overlap, but their files are written in order.
  *
- * @param onResult - Called in order, with a function that returns the result or throws the error. If it throws, the later
- * protocols write nothing.
+ * @param onResult - Called in order, with a function that returns the result or throws the error.
+ *   If it throws, the later protocols write nothing.
  */
 export function documentInOrder(
   protocols: readonly FoundSpec[],
@@ -113,7 +119,8 @@ async function documented(
   { protocol, file, readme, results }: FoundSpec,
   options: StudyOptions & Pick<Wanted, 'folder' | 'writes'> & { readonly turn: Promise<void> },
 ): Promise<DocumentResult> {
-  // Entry points of src don't import each other, so this imports the module that docgen provides for commands.
+  // Entry points of src don't import each other, so this imports the module that docgen provides
+  // for commands.
   const { documentProtocol } = await import('../../docgen/for-commands.ts');
   if (options.signal?.aborted === true)
     return { files: [], checked: 0, known: 0, interrupted: true, gaps: [] };

@@ -30,8 +30,8 @@ import type { DocsInput } from './docs-options.ts';
 import { documentInOrder, withChecks, type Wanted } from './docs-protocols.ts';
 
 /**
- * Sizes are explored up to a limit, but a mutation must be found: figure 8 of the Raft paper takes 2,569,247 states and
- * half a minute. Beyond these limits, searches take turns.
+ * Sizes are explored up to a limit, but a mutation must be found: figure 8 of the Raft paper takes
+ * 2,569,247 states and half a minute. Beyond these limits, searches take turns.
  */
 const defaultLimits = { statesMax: 200_000, mutationStatesMax: 5_000_000, search: 'auto' } as const;
 
@@ -183,7 +183,10 @@ function requireOneEach(found: readonly FoundSpec[]): void {
   }
 }
 
-/** Writes charts and tables into a hand-written file. They show no counterexample, so no mutation is checked. */
+/**
+ * Writes charts and tables into a hand-written file. They show no counterexample, so no mutation is
+ * checked.
+ */
 async function fillSections(
   path: string,
   sources: DocsSources,
@@ -235,7 +238,10 @@ async function fillSections(
   return isStale && !writes ? exitCodes.violated : exitCodes.holds;
 }
 
-/** @throws FaultlineError `FL604` for another encoding than UTF-8, which would be damaged when the file is written. */
+/**
+ * @throws FaultlineError `FL604` for another encoding than UTF-8, which would be damaged when the
+ *   file is written.
+ */
 function storedText(path: string): string {
   const bytes = onCommandFiles(() => readFileSync(path));
   if (isUtf8(bytes)) return bytes.toString();

@@ -94,7 +94,10 @@ export const drawCommand: CommandRun<DrawInput> = async (typed) => {
   return exitCodes.holds;
 };
 
-/** Matches the extensions of picture formats that `draw` can't write. Such a file would be broken with SVG or text in it. */
+/**
+ * Matches the extensions of picture formats that `draw` can't write. Such a file would be broken
+ * with SVG or text in it.
+ */
 const otherPictures = /\.(?:png|jpe?g|gif|webp|avif|bmp|tiff?|pdf|eps)$/i;
 
 interface Drawing {
@@ -109,7 +112,10 @@ interface Drawing {
   readonly given: DrawInput;
 }
 
-/** A statechart or an automaton, with the positions of all parts. Positions are in pixels, from the top left corner. */
+/**
+ * A statechart or an automaton, with the positions of all parts. Positions are in pixels, from the
+ * top left corner.
+ */
 interface DrawnChartJson extends ChartLayout {
   /** With `--automaton`: the sentences below the picture, which say what was searched. */
   readonly caption?: string;
@@ -278,7 +284,10 @@ async function chartOf(model: Model, { found, given }: Drawing): Promise<Drawn> 
   throw new FaultlineError('FL601', `There is no chart "${name}".`, didYouMean(name, names, use));
 }
 
-/** Chooses the function that outlines a machine. For a machine made from generated arguments or variables, it shows delays as written or as unknown, like the machine's page. */
+/**
+ * Chooses the function that outlines a machine. For a machine made from generated arguments or
+ * variables, it shows delays as written or as unknown, like the machine's page.
+ */
 async function chooseOutliner({ protocol, file }: FoundSpec): Promise<typeof outlineWithCode> {
   const { madeWith, unloaded } = protocol.machine ?? {};
   if (madeWith === undefined && unloaded?.lacksVariables !== true) return outlineWithCode;

@@ -52,7 +52,10 @@ export const graphCommand: CommandRun<GraphInput> = async (typed) => {
   return exitCodes.unknown;
 };
 
-/** The maximum number of states in a Mermaid diagram. A larger diagram is unreadable, and Mermaid refuses much larger ones. */
+/**
+ * The maximum number of states in a Mermaid diagram. A larger diagram is unreadable, and Mermaid
+ * refuses much larger ones.
+ */
 const mermaidStatesMax = 100;
 
 function statesMaxOf(format: Format): number | undefined {

@@ -64,7 +64,10 @@ function portOf(given: LabInput): number {
   return port > portMax ? refuse('port', port, `give a whole number from 0 to ${portMax}.`) : port;
 }
 
-/** @throws FaultlineError `FL605` if a file of the user's is in the way, such as the `index.html` of a site. */
+/**
+ * @throws FaultlineError `FL605` if a file of the user's is in the way, such as the `index.html` of
+ *   a site.
+ */
 function write(bundled: LabFiles, own: LabFiles, out: string): readonly PlannedFile[] {
   const paths = [...bundled.keys(), ...own.keys()];
   const files = new Map(paths.map((path) => [path, readLabFile(bundled, own, path)!]));

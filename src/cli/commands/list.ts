@@ -139,7 +139,10 @@ function detailsText(protocol: Protocol, spec: string, { columns, palette }: Tex
   ].join('\n');
 }
 
-/** The core of a protocol, without its options. Undefined if a size is invalid: the list is still useful, and `check` explains the error. */
+/**
+ * The core of a protocol, without its options. Undefined if a size is invalid: the list is still
+ * useful, and `check` explains the error.
+ */
 function coreIfValid(protocol: Protocol): Core | undefined {
   try {
     return coreOf(protocol);
@@ -172,7 +175,10 @@ function listLines([title, entries]: List, columns: number): readonly string[] {
   return ['', title, ...lines];
 }
 
-/** The command that checks a protocol: `walk` if it has programs or connections, and otherwise `check`. */
+/**
+ * The command that checks a protocol: `walk` if it has programs or connections, and otherwise
+ * `check`.
+ */
 function checkingCommand(protocol: Protocol): 'check' | 'walk' {
   try {
     return needsLiveRuns(modelForRuns(protocol, {})) ? 'walk' : 'check';

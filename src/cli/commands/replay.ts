@@ -30,9 +30,15 @@ interface Replayed {
   readonly about: AboutTrace;
   /** What the replay has covered and left out, as sentences. */
   readonly notes: readonly string[];
-  /** Whether the replay has compared nothing, because the trace's states differ only in variables that the model lacks. */
+  /**
+   * Whether the replay has compared nothing, because the trace's states differ only in variables
+   * that the model lacks.
+   */
   readonly isEmpty?: boolean;
-  /** For a trace of another tool: the number of its states, and its variables that name nothing in the model. */
+  /**
+   * For a trace of another tool: the number of its states, and its variables that name nothing in
+   * the model.
+   */
   readonly matched?: ReplayJson['matched'];
 }
 
@@ -72,7 +78,9 @@ export const replayCommand: CommandRun<ReplayInput> = async (given) => {
   return isEmpty ? exitCodes.unknown : exitCodes.holds;
 };
 
-/** Replays a run that names no property. If the run passes through a violation, it is cut off there. */
+/**
+ * Replays a run that names no property. If the run passes through a violation, it is cut off there.
+ */
 function checkedRun(whole: Trace, spec: string): Replayed {
   const passed = upToViolation(whole);
   if (passed === undefined) return { trace: whole, about: { spec }, notes: [] };
@@ -202,7 +210,10 @@ async function refuseChoices(given: ReplayInput): Promise<void> {
 
 const ownOptions = ['spec', 'format', 'theme', 'json', 'mermaid', 'ascii', 'color'] as const;
 
-/** A run of a machine may have been saved without a compiler, and then has generated values outside their types. */
+/**
+ * A run of a machine may have been saved without a compiler, and then has generated values outside
+ * their types.
+ */
 async function replayIn<Result>(
   { protocol, spec, notes }: FoundSpec,
   replay: (protocol: FoundSpec['protocol']) => Result | Promise<Result>,

@@ -68,7 +68,8 @@ export const runCommand: CommandRun<RunInput> = async (typed) => {
       childModule: modulePath('cli/run-child'),
       childArguments: (process) => {
         const { size, parameters, mutation } = choices;
-        // The index makes the file name safe: macOS and Windows treat `a` and `A` as one name, and Windows reserves names such as `aux`.
+        // The index makes the file name safe: macOS and Windows treat `a` and `A` as one name, and
+        // Windows reserves names such as `aux`.
         const name = `${model.processes.findIndex(({ id }) => id === process)}-${process}`;
         const storage = join(data, `${name}.log`);
         const { speed } = plan;
@@ -82,7 +83,8 @@ export const runCommand: CommandRun<RunInput> = async (typed) => {
           isOnTime: plan.chaos.size === 0,
           startedAt: Math.floor(performance.timeOrigin),
         };
-        // The settings go into a file, because an argument holds only 128 KiB, and the events of a machine can be larger.
+        // The settings go into a file, because an argument holds only 128 KiB, and the events of a
+        // machine can be larger.
         const file = join(data, `${name}.json`);
         writeFileSync(file, JSON.stringify(task));
         return [file];
@@ -271,7 +273,10 @@ async function report(
   return exitCodes.violated;
 }
 
-/** Keeps the log of a run that has read the clock, and returns the command that shows its violation again. */
+/**
+ * Keeps the log of a run that has read the clock, and returns the command that shows its violation
+ * again.
+ */
 function keepLog(
   { model, path }: FollowedRun,
   { options: { size } }: RunInput,

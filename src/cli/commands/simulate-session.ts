@@ -121,7 +121,10 @@ export class SimulationSession {
     return this.#orError(() => choicesText(this.#simulation.choices(), this.#options));
   }
 
-  /** Returns a text or, if the spec throws an error, its description. The session continues, so `undo` still works. */
+  /**
+   * Returns a text or, if the spec throws an error, its description. The session continues, so
+   * `undo` still works.
+   */
   #orError(text: () => string): string {
     try {
       return text();

@@ -27,7 +27,9 @@ export const simulateCommand: CommandRun<SimulateInput> = async (typed) => {
   return converse(session);
 };
 
-/** The model and the steps of a saved trace, which cannot be combined with options for the model. */
+/**
+ * The model and the steps of a saved trace, which cannot be combined with options for the model.
+ */
 async function simulationFrom(
   path: string,
   { protocol }: FoundSpec,
@@ -58,7 +60,10 @@ function converse(session: SimulationSession): Promise<ExitCode> {
   });
   return new Promise((resolve) => {
     let code: ExitCode = exitCodes.holds;
-    /** Computes something that Ctrl-C can interrupt, even in a guard that never returns, when no listener runs. */
+    /**
+     * Computes something that Ctrl-C can interrupt, even in a guard that never returns, when no
+     * listener runs.
+     */
     const endable = <Value>(compute: () => Value): Value => {
       process.removeListener('SIGINT', interrupt);
       // In raw mode, Ctrl-C is a character, not a signal.

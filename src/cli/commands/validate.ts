@@ -60,7 +60,8 @@ export const validateCommand: CommandRun<ValidateInput> = async (typed) => {
     follower.end();
     return { ...result, visited };
   };
-  // Try the exact charts before the log rules, because the charts also know what a process has sent if a crash has cut off its log.
+  // Try the exact charts before the log rules, because the charts also know what a process has sent
+  // if a crash has cut off its log.
   const exact = await follow(true);
   const isFinal =
     exact.code === exitCodes.holds ||
@@ -143,7 +144,8 @@ async function validated(
     explained += 1;
     judge();
   };
-  // The events of one log are in order, but the order between the logs of several machines is uncertain.
+  // The events of one log are in order, but the order between the logs of several machines is
+  // uncertain.
   const merger = new LogMerger(follower, onTaken, { isUnordered: series.length > 1 });
   let unexplained: Unexplained | undefined;
   // An event may wait for others, so it need not be the last one that was read.
@@ -177,7 +179,8 @@ async function validated(
   ];
   const whole = notes.length === 0 ? '' : ' that could be read';
   const all = `A behavior of ${onOneLine(model.protocol.title)} explains all ${counted(explained, 'event')}${whole}.`;
-  // A message whose sending is in the unread part can't be explained, although the run may be right.
+  // A message whose sending is in the unread part can't be explained, although the run may be
+  // right.
   const mayBeUnread = unexplained === undefined || unexplained.isEarly;
   if (cutFiles.length > 0 && mayBeUnread && violated.size === 0) {
     const unknown = `Unknown: ${counted(explained, 'event')} can be explained, but the rest of the log is missing. Copy the whole file again.`;

@@ -34,7 +34,8 @@ export const walkCommand: CommandRun<WalkInput> = async (typed) => {
   makeFolder(folder);
   const started = performance.now();
   const isLive = needsLiveRuns(model);
-  // Programs may share a server, and the values that are made up for a single machine depend on time.
+  // Programs may share a server, and the values that are made up for a single machine depend on
+  // time.
   const service =
     isLive || protocol.machine !== undefined
       ? undefined

@@ -1,4 +1,5 @@
-// The package holds the lab as one compressed file. Its layouts and stories are so repetitive that 7 MB become one.
+// The package holds the lab as one compressed file. Its layouts and stories are so repetitive that
+// 7 MB become one.
 import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';

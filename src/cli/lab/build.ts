@@ -124,8 +124,8 @@ async function storyFiles(): Promise<LabFiles> {
 /**
  * Bundles a spec and its lessons into one module, and gives the checker its compiled kernel.
  *
- * Charts show the names of functions, so those of specs are kept. In other code they are not: naming each new function
- * took a sixth of the time to show a step.
+ * Charts show the names of functions, so those of specs are kept. In other code they are not:
+ * naming each new function took a sixth of the time to show a step.
  */
 function specModules(top: string, forSpecs: string): Plugin {
   return {
@@ -220,8 +220,8 @@ function coloursCss(): string {
 }
 
 /**
- * Lays out all charts of some protocols, in every size and with every mutation, as files for the lab. The page itself
- * computes no chart layouts.
+ * Lays out all charts of some protocols, in every size and with every mutation, as files for the
+ * lab. The page itself computes no chart layouts.
  *
  * @param memory - A folder that caches layouts between runs. None if undefined.
  * @returns The files, by path in the lab.
@@ -273,7 +273,8 @@ async function briefChartFiles(specs: readonly FoundSpec[], memory: string): Pro
  * Makes the file of the lab with the source code of a protocol's charts.
  *
  * @param name - The name of the protocol in the lab.
- * @param where - The spec file, the folder to which the shown paths are relative, and whether to add the whole file.
+ * @param where - The spec file, the folder to which the shown paths are relative, and whether to
+ *   add the whole file.
  * @returns The path in the lab, and the text.
  */
 export function textFile(

@@ -13,8 +13,9 @@ export interface ChartText extends ChartLines {
 }
 
 /**
- * Finds the source code of the charts that a spec file creates or imports. If two charts have the same id, one in the
- * spec's folder wins over one from elsewhere. Otherwise, the chart with fewer imports in between wins.
+ * Finds the source code of the charts that a spec file creates or imports. If two charts have the
+ * same id, one in the spec's folder wins over one from elsewhere. Otherwise, the chart with fewer
+ * imports in between wins.
  *
  * @param file - The path of the spec file.
  * @param top - The folder to which the file paths are relative.
@@ -57,7 +58,9 @@ export function fileText(path: string): ChartText {
   return { id: file, line: 1, file, lines: linesOf(readFileSync(path, 'utf8')), arrows: {} };
 }
 
-/** The file that an import refers to. TypeScript can be imported as `.js`, or without an extension. */
+/**
+ * The file that an import refers to. TypeScript can be imported as `.js`, or without an extension.
+ */
 function sourceOf(path: string): string | undefined {
   const names = [path, path.replace(/\.js$/, '.ts'), `${path}.ts`];
   return names.find((name) => /\.[jt]s$/.test(name) && existsSync(name));
@@ -85,12 +88,16 @@ export interface ChartLines {
   readonly id: string;
   /** The line of the id, from 1. */
   readonly line: number;
-  /** The first and last line of each transition, from 1, by its name in the chart: `prepared.on.commit[1]`. */
+  /**
+   * The first and last line of each transition, from 1, by its name in the chart:
+   * `prepared.on.commit[1]`.
+   */
   readonly arrows: Readonly<Record<string, readonly [from: number, to: number]>>;
 }
 
 /**
- * Finds the charts that a source file creates. Transitions that are spread into a chart from another file are omitted.
+ * Finds the charts that a source file creates. Transitions that are spread into a chart from
+ * another file are omitted.
  *
  * @param source - TypeScript.
  */

@@ -8,8 +8,8 @@ import { bundledNames } from '../load/specs.ts';
 export const labPort = 4173;
 
 /**
- * Explains how to open violations in the lab: the command to start, and the links. Several links are labeled with the
- * names of their properties.
+ * Explains how to open violations in the lab: the command to start, and the links. Several links
+ * are labeled with the names of their properties.
  *
  * Links are never wrapped, because they could not be opened.
  *

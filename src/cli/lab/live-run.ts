@@ -27,8 +27,8 @@ export interface LabRun {
 /**
  * Serves the lab to this machine, with a page that takes the steps of a run while it goes on.
  *
- * The page receives server-sent events: `trace` with a trace file without steps, then `steps` with their labels, and
- * finally `end`. A page that is opened later receives all of them.
+ * The page receives server-sent events: `trace` with a trace file without steps, then `steps` with
+ * their labels, and finally `end`. A page that is opened later receives all of them.
  *
  * @param start - The initial state of the run.
  * @throws FaultlineError `FL606` if there is no free port.

@@ -16,11 +16,12 @@ export const ownModule = 'own/spec.js';
 export const draftModule = 'own/draft.js';
 
 /**
- * Makes the files that the user's own spec adds to the lab: its code, its entry in `specs.json`, and the layouts and the
- * source code of its charts.
+ * Makes the files that the user's own spec adds to the lab: its code, its entry in `specs.json`,
+ * and the layouts and the source code of its charts.
  *
  * @param found - The protocol, and its name on the command line: `path` or `path#id`.
- * @param isWatched - Whether the server watches the file. Then the address of its code is different for each build.
+ * @param isWatched - Whether the server watches the file. Then the address of its code is different
+ *   for each build.
  * @throws FaultlineError `FL603` when the file cannot be bundled.
  */
 export async function ownFiles(found: FoundSpec, isWatched: boolean): Promise<LabFiles> {
@@ -31,7 +32,8 @@ export async function ownFiles(found: FoundSpec, isWatched: boolean): Promise<La
     const listed: ListedSpec = {
       name: id,
       title,
-      // The query is random instead of a hash. A late request could get newer code for an old hash, and the browser would reuse that code once the edit is undone.
+      // The query is random instead of a hash. A late request could get newer code for an old hash,
+      // and the browser would reuse that code once the edit is undone.
       module: isWatched ? `${ownModule}?${randomUUID()}` : ownModule,
       protocol: id,
       path: spec,
@@ -57,7 +59,8 @@ export function ownAddress(files: LabFiles): string {
 }
 
 /**
- * The esbuild options for the user's own spec: one module that shares Faultline and XState with the rest of the lab.
+ * The esbuild options for the user's own spec: one module that shares Faultline and XState with the
+ * rest of the lab.
  *
  * @param draft - The text to use instead of the file's.
  */

@@ -8,7 +8,10 @@ import type { LabFiles } from './archive.ts';
 
 /** What the lab's server answers besides files, by path. */
 export interface Services {
-  /** Functions that write server-sent events. Each receives the response, and can write to it until it closes. */
+  /**
+   * Functions that write server-sent events. Each receives the response, and can write to it until
+   * it closes.
+   */
   readonly streams?: ReadonlyMap<string, (response: ServerResponse) => void>;
   /** Functions that answer a `POST` of the page itself. They receive and return JSON. */
   readonly requests?: ReadonlyMap<string, (data: never) => unknown> | undefined;
@@ -26,7 +29,10 @@ const types: Readonly<Record<string, string>> = {
   '.json': 'application/json; charset=utf-8',
 };
 
-/** The Content Security Policy of the lab, which loads nothing from other hosts. Searches generate code, so `unsafe-eval` is needed. */
+/**
+ * The Content Security Policy of the lab, which loads nothing from other hosts. Searches generate
+ * code, so `unsafe-eval` is needed.
+ */
 const policy =
   "default-src 'self'; script-src 'self' 'unsafe-eval'; style-src 'self' 'unsafe-inline'; img-src 'self' data: blob:; object-src 'none'; base-uri 'self'";
 
@@ -34,13 +40,18 @@ const policy =
 const storyPolicy =
   "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; base-uri 'none'";
 
-/** The loopback names. Other host names could resolve to this machine, and their pages must not read the user's spec. */
+/**
+ * The loopback names. Other host names could resolve to this machine, and their pages must not read
+ * the user's spec.
+ */
 const loopback = /^(?:localhost|127\.0\.0\.1|\[::1\])(?::\d+)?$/i;
 
 /**
- * Serves the lab to this machine only: a request whose `Host` is not a loopback name gets status 403.
+ * Serves the lab to this machine only: a request whose `Host` is not a loopback name gets
+ * status 403.
  *
- * @param load - Reads the bundled lab. It is called again for each page, so that a reload shows an edit in a clone.
+ * @param load - Reads the bundled lab. It is called again for each page, so that a reload shows an
+ *   edit in a clone.
  * @param own - Files that the user's spec adds or replaces. They may change while the server runs.
  * @param port - From 0 to 65535; 0 for any free port.
  * @returns The running server, and its address.
@@ -77,7 +88,10 @@ export async function serveLab(
   return { server, address: `http://127.0.0.1:${at.port}/` };
 }
 
-/** A file of the lab. The user's own file replaces the bundled one, except that both lists of specs are joined. */
+/**
+ * A file of the lab. The user's own file replaces the bundled one, except that both lists of specs
+ * are joined.
+ */
 export function readLabFile(bundled: LabFiles, own: LabFiles, path: string): string | undefined {
   if (path !== 'specs.json') return own.get(path) ?? bundled.get(path);
   const listIn = (files: LabFiles) => JSON.parse(files.get(path) ?? '[]') as readonly ListedSpec[];

@@ -15,7 +15,8 @@ export interface LabSite {
 /**
  * Prepares the lab for a spec.
  *
- * @param isWatched - Whether the server will tell the page about new versions of the user's own spec.
+ * @param isWatched - Whether the server will tell the page about new versions of the user's own
+ *   spec.
  * @throws FaultlineError `FL603` when the user's own spec can't be bundled.
  */
 export async function labSite(found: FoundSpec | undefined, isWatched = false): Promise<LabSite> {

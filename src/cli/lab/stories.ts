@@ -27,7 +27,8 @@ export interface Story {
 /**
  * Follows the steps of a story.
  *
- * @returns Undefined if the lesson begins with a task, or has a diagram, which only the lab can show.
+ * @returns Undefined if the lesson begins with a task, or has a diagram, which only the lab can
+ *   show.
  * @throws FaultlineError `FL505` if a step isn't possible.
  */
 export async function storyOf(id: string): Promise<Story | undefined> {
@@ -40,7 +41,10 @@ export async function storyOf(id: string): Promise<Story | undefined> {
   return { protocol, lesson, stage, path: branchOf(run), from: before.length };
 }
 
-/** A story as a page of its own. It loads in an instant, and leads to the rest of its lesson, or else of its course. */
+/**
+ * A story as a page of its own. It loads in an instant, and leads to the rest of its lesson, or
+ * else of its course.
+ */
 export function storyPage({ protocol, lesson, stage, path, from }: Story): string {
   const { course, number = 1, next } = placeInCourse(lesson.id) ?? {};
   const lab = `../index.html#${protocol.id}?n=${lesson.id}`;
@@ -73,7 +77,10 @@ export function storyPage({ protocol, lesson, stage, path, from }: Story): strin
   });
 }
 
-/** The page for a story that an edit of its spec has made impossible. The rest of the lab still works. */
+/**
+ * The page for a story that an edit of its spec has made impossible. The rest of the lab still
+ * works.
+ */
 export function brokenStoryPage(error: unknown): string {
   if (!(error instanceof FaultlineError)) throw error;
   const title = 'This story no longer fits its spec';

@@ -36,9 +36,9 @@ export interface WatchedSpec {
 }
 
 /**
- * Watches a user's spec with everything that it imports, except packages. Each new version is built in a process of its
- * own, which may fail, exit or never finish. Pages receive `FileNews` as server-sent events, and can read, check and save
- * the file.
+ * Watches a user's spec with everything that it imports, except packages. Each new version is built
+ * in a process of its own, which may fail, exit or never finish. Pages receive `FileNews` as
+ * server-sent events, and can read, check and save the file.
  *
  * @param site - The lab with the first version.
  */
@@ -85,12 +85,13 @@ export function watchSpec(found: FoundSpec, site: LabSite): WatchedSpec {
 const pauseMs = 250;
 
 /**
- * Calls a function whenever a file or one that it imports was written. Folders are watched, too: a missing file may
- * appear in them.
+ * Calls a function whenever a file or one that it imports was written. Folders are watched, too: a
+ * missing file may appear in them.
  *
  * The watch mode of esbuild isn't used because its process would outlive a command that is killed.
  *
- * @param known - The source map of the version that is already known. It contains the files with their comments.
+ * @param known - The source map of the version that is already known. It contains the files with
+ *   their comments.
  * @returns Stops watching.
  */
 function watch(found: FoundSpec, known: string | undefined, changed: () => void): () => void {
@@ -108,10 +109,12 @@ function watch(found: FoundSpec, known: string | undefined, changed: () => void)
     const all = new Set(bundled.files.flatMap((file) => [file, dirname(file)]));
     // After an error, the bundler doesn't list all files, so keep watching the earlier ones too.
     const next = [...(bundled.isWhole ? all : new Set([...paths, ...all]))];
-    // If the set of files has changed, check them again, because the new ones may have changed in the meantime.
+    // If the set of files has changed, check them again, because the new ones may have changed in
+    // the meantime.
     if (next.join() !== paths.join()) stamps = undefined;
     paths = next;
-    // Compare the times too: a file with its old text may have been empty while the last version was built.
+    // Compare the times too: a file with its old text may have been empty while the last version
+    // was built.
     const isSame = bundled.version === version && stampOf(sources.files) === sources.stamps;
     version = bundled.version;
     sources = { files: bundled.files, stamps: stampOf(bundled.files) };
@@ -127,7 +130,8 @@ const rebuildMaxMs = 60_000;
 
 function startRebuild(task: RebuildTask, tell: (result: RebuildResult) => void): ChildProcess {
   const child = fork(modulePath('cli/lab/rebuild'), { stdio: ['pipe', 'ignore', 'pipe', 'ipc'] });
-  // The task goes to stdin, because an argument holds only 128 KiB. A write error only means that the child was replaced before reading it.
+  // The task goes to stdin, because an argument holds only 128 KiB. A write error only means that
+  // the child was replaced before reading it.
   child.stdin?.on('error', () => undefined).end(JSON.stringify(task));
   let result: RebuildResult | undefined;
   let printed = '';

@@ -5,8 +5,9 @@ import type { LabFiles } from './archive.ts';
 /**
  * Joins all modules and data of the lab in `whole.js`, for a page that is opened from disk.
  *
- * The script is a function that is called with the data. Without a document, it acts as the worker. Workers are started
- * with the source text of the function, because browsers do not load them from disk.
+ * The script is a function that is called with the data. Without a document, it acts as the worker.
+ * Workers are started with the source text of the function, because browsers do not load them from
+ * disk.
  */
 export async function withWholeScript(lab: LabFiles): Promise<LabFiles> {
   const specs = [...lab.keys()].filter((path) => path.startsWith('specs/'));

@@ -29,11 +29,13 @@ export interface Bundle {
 }
 
 /**
- * Bundles a file of the user's with the modules that it imports, except installed packages. The result runs on any
- * version of Node, however the project writes its imports: with the `paths` of the nearest tsconfig.json, with `.js`
- * for `.ts`, without an extension, as CommonJS, or from other packages of a monorepo.
+ * Bundles a file of the user's with the modules that it imports, except installed packages. The
+ * result runs on any version of Node, however the project writes its imports: with the `paths` of
+ * the nearest tsconfig.json, with `.js` for `.ts`, without an extension, as CommonJS, or from other
+ * packages of a monorepo.
  *
- * `faultline` and `xstate` are the copies that run the check: a spec needs neither installed beside it.
+ * `faultline` and `xstate` are the copies that run the check: a spec needs neither installed beside
+ * it.
  *
  * @param path - Absolute.
  * @param gaps - See {@link bundlePartly}.
@@ -51,9 +53,11 @@ export async function bundleFile(path: string, gaps?: Gaps): Promise<Bundle> {
     bundle: true,
     format: 'esm',
     platform: 'node',
-    // Later syntax, such as `using`, becomes plain calls, which the analyses of a chart's functions can follow.
+    // Later syntax, such as `using`, becomes plain calls, which the analyses of a chart's functions
+    // can follow.
     target: 'node26',
-    // These are Node's export conditions. Without a list, esbuild adds "module", which Node doesn't know.
+    // These are Node's export conditions. Without a list, esbuild adds "module", which Node doesn't
+    // know.
     conditions: ['node', 'module-sync'],
     // A chart shows the names of the functions in it.
     keepNames: true,
@@ -96,7 +100,10 @@ interface Gaps {
   readonly broken: ReadonlyMap<string, string>;
 }
 
-/** Like {@link bundleFile}, but imports that can't be found or compiled fail only when the bundle runs, and so do dynamic ones. */
+/**
+ * Like {@link bundleFile}, but imports that can't be found or compiled fail only when the bundle
+ * runs, and so do dynamic ones.
+ */
 export async function bundlePartly(
   path: string,
   globals: Gaps['globals'],
@@ -139,8 +146,9 @@ export function browserPlugins(path: string, draft?: string): readonly Plugin[] 
 }
 
 /**
- * CommonJS that is bundled loads packages with `require`, which an ES module lacks. Vite's `import.meta.glob` mostly lists
- * pictures and pages, which no machine depends on: it finds none. `$resolve` is `import.meta.resolve` for any importer.
+ * CommonJS that is bundled loads packages with `require`, which an ES module lacks. Vite's
+ * `import.meta.glob` mostly lists pictures and pages, which no machine depends on: it finds none.
+ * `$resolve` is `import.meta.resolve` for any importer.
  */
 function requireFrom(path: string): string {
   const from = JSON.stringify(pathToFileURL(path).href);
@@ -163,7 +171,10 @@ function mapUrl(text: string, folder: string): string {
   return `data:application/json;base64,${Buffer.from(json).toString('base64')}`;
 }
 
-/** A placeholder for the file's address: esbuild would parse a `?` in a path as the start of a query. */
+/**
+ * A placeholder for the file's address: esbuild would parse a `?` in a path as the start of a
+ * query.
+ */
 export const entry = 'faultline-spec';
 
 function entryFile(path: string): Plugin {
@@ -175,7 +186,10 @@ function entryFile(path: string): Plugin {
   };
 }
 
-/** Marks the resolve requests that {@link missingImports} makes itself, so that only the other plugins answer them. */
+/**
+ * Marks the resolve requests that {@link missingImports} makes itself, so that only the other
+ * plugins answer them.
+ */
 const tried = Symbol('tried');
 
 const missingImports = ({ broken }: Gaps): Plugin => ({
@@ -184,7 +198,8 @@ const missingImports = ({ broken }: Gaps): Plugin => ({
     bundling.onResolve({ filter: /./, namespace: 'file' }, async (args) => {
       const { path, kind, importer, resolveDir, namespace } = args;
       if (args.pluginData !== undefined) return undefined;
-      // Leave out modules that are loaded on demand. esbuild would wrap them, and all their imports, in functions that can only fail as a whole.
+      // Leave out modules that are loaded on demand. esbuild would wrap them, and all their
+      // imports, in functions that can only fail as a whole.
       const isLate =
         kind === 'dynamic-import' || (kind === 'require-call' && /\.tsx?$/.test(importer));
       const options = { kind, importer, resolveDir, namespace, pluginData: tried };
@@ -205,10 +220,15 @@ const missingImports = ({ broken }: Gaps): Plugin => ({
 
 const index = moduleUrl('index');
 
-/** The part of `index` that declares protocols. The command has loaded it already, unlike the rest. */
+/**
+ * The part of `index` that declares protocols. The command has loaded it already, unlike the rest.
+ */
 const forSpecs = moduleUrl('api/for-specs');
 
-/** Lets code import only the part of Faultline that it needs: a small check then takes a tenth less time. */
+/**
+ * Lets code import only the part of Faultline that it needs: a small check then takes a tenth less
+ * time.
+ */
 async function withSmallLibrary(code: string): Promise<string> {
   const known = Object.keys((await import(forSpecs)) as object);
   return code.split(` from ${JSON.stringify(index)};`).reduce((before, after) => {
@@ -219,7 +239,8 @@ async function withSmallLibrary(code: string): Promise<string> {
 }
 
 /**
- * Faultline and XState are those of the running command, and so is whatever else lies in Faultline's folder.
+ * Faultline and XState are those of the running command, and so is whatever else lies in
+ * Faultline's folder.
  *
  * @param users - Collects the files that import XState.
  */
@@ -255,13 +276,16 @@ function sharedUrl(path: string): string {
   return path === 'faultline' || path === '#faultline' ? index : import.meta.resolve(path);
 }
 
-/** Marks the resolve requests that a plugin makes itself, so that esbuild doesn't pass them back to that plugin. */
+/**
+ * Marks the resolve requests that a plugin makes itself, so that esbuild doesn't pass them back to
+ * that plugin.
+ */
 const asked = Symbol('asked');
 const inPackage = /[\\/]node_modules[\\/]/;
 
 /**
- * Finds packages. Node loads them itself, unless they are TypeScript or have another copy of XState; a browser has to
- * get them with the file.
+ * Finds packages. Node loads them itself, unless they are TypeScript or have another copy of
+ * XState; a browser has to get them with the file.
  */
 function packagesFor(host: 'node' | 'browser'): Plugin {
   return {
@@ -290,13 +314,15 @@ function packagesFor(host: 'node' | 'browser'): Plugin {
           return isJsx ? { path, namespace: 'asset' } : (unbuiltPackage(args) ?? found);
         }
         const { path: file, external } = found;
-        // Let esbuild resolve the file again itself, because it ignores the tsconfig.json of a file that a plugin has resolved.
+        // Let esbuild resolve the file again itself, because it ignores the tsconfig.json of a file
+        // that a plugin has resolved.
         if (external || host === 'browser' || !runs(file)) return undefined;
         if (kind.startsWith('require')) return { path: file, external: true };
         if (isCommonJs(file)) return { path: file, namespace: 'commonjs' };
         return { path: pathToFileURL(file).href, external: true };
       });
-      // Node doesn't find all names that CommonJS exports, but a bundled program can import each of them.
+      // Node doesn't find all names that CommonJS exports, but a bundled program can import each of
+      // them.
       bundling.onLoad({ filter: /./, namespace: 'commonjs' }, ({ path }) => ({
         contents: `module.exports = require(${JSON.stringify(path)});`,
       }));
@@ -318,7 +344,10 @@ function isCommonJs(file: string): boolean {
   return packageIn(folder)?.type !== 'module';
 }
 
-/** Caches, by folder, whether a package uses another copy of XState. The machines of that copy wouldn't work with Faultline's. */
+/**
+ * Caches, by folder, whether a package uses another copy of XState. The machines of that copy
+ * wouldn't work with Faultline's.
+ */
 const otherXState = new Map<string, boolean>();
 
 function hasOtherXState(file: string): boolean {
@@ -356,8 +385,8 @@ function packageIn(folder: string): PackageJson | undefined {
 }
 
 /**
- * The files that an import such as `@/cart` can mean. esbuild reads the `paths` of the nearest tsconfig.json, but those
- * of Vite's templates are in a tsconfig.app.json to which it refers.
+ * The files that an import such as `@/cart` can mean. esbuild reads the `paths` of the nearest
+ * tsconfig.json, but those of Vite's templates are in a tsconfig.app.json to which it refers.
  */
 async function aliasedFiles(path: string, from: string): Promise<readonly string[]> {
   const { createPathsMatcher, getTsconfig, parseTsconfig } = await import('get-tsconfig');
@@ -372,7 +401,10 @@ async function aliasedFiles(path: string, from: string): Promise<readonly string
   });
 }
 
-/** Undefined if a tsconfig.json can't be read, as when it extends a file that Nuxt or SvelteKit hasn't generated yet. */
+/**
+ * Undefined if a tsconfig.json can't be read, as when it extends a file that Nuxt or SvelteKit
+ * hasn't generated yet.
+ */
 function unlessInvalid<Result>(read: () => Result): Result | undefined {
   try {
     return read();
@@ -382,8 +414,8 @@ function unlessInvalid<Result>(read: () => Result): Result | undefined {
 }
 
 /**
- * The files that `@/cart`, `~/cart` and `$lib/cart` mean in most projects. Nuxt and SvelteKit generate the
- * configuration that says so.
+ * The files that `@/cart`, `~/cart` and `$lib/cart` mean in most projects. Nuxt and SvelteKit
+ * generate the configuration that says so.
  */
 function usualFiles(path: string, from: string): readonly string[] {
   const [, sign, rest = ''] = /^([@~]|\$lib)\/(.+)$/.exec(path) ?? [];
@@ -395,7 +427,10 @@ function usualFiles(path: string, from: string): readonly string[] {
   );
 }
 
-/** The source of a package in a monorepo that isn't built: `src/index.ts`, or `src/events.ts` for `@shop/api/events`. */
+/**
+ * The source of a package in a monorepo that isn't built: `src/index.ts`, or `src/events.ts` for
+ * `@shop/api/events`.
+ */
 function unbuiltPackage({ path, resolveDir }: OnResolveArgs): OnResolveResult | undefined {
   const [, name = '', rest = 'index'] = /^((?:@[^/]+\/)?[^/]+)(?:\/(.+))?$/.exec(path) ?? [];
   for (let at = resolveDir; at !== dirname(at); at = dirname(at)) {

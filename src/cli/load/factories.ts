@@ -4,8 +4,9 @@ import { basename } from 'node:path';
 import { FaultlineError } from '../../base/errors.ts';
 
 /**
- * Guesses from its text whether a file makes its machine in a function. The command then starts in a guarded process, so
- * that the file's top level runs only once. A wrong guess only costs time: see {@link UnguardedFactoryError}.
+ * Guesses from its text whether a file makes its machine in a function. The command then starts in
+ * a guarded process, so that the file's top level runs only once. A wrong guess only costs time:
+ * see {@link UnguardedFactoryError}.
  *
  * @param spec - A path, which may end in `#name`.
  */
@@ -19,8 +20,9 @@ export function mayNeedFactory(spec: string): boolean {
 }
 
 /**
- * Thrown if an unguarded process would have to call a factory. Most commands catch this error and start again in a guarded
- * process. Users see it from the commands that need the network, which a guarded process lacks.
+ * Thrown if an unguarded process would have to call a factory. Most commands catch this error and
+ * start again in a guarded process. Users see it from the commands that need the network, which a
+ * guarded process lacks.
  */
 export class UnguardedFactoryError extends FaultlineError {
   constructor(path: string, factory: string) {

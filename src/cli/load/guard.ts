@@ -1,11 +1,14 @@
-// The guard keeps the user's code from changing anything, and collects what it tried. Node's permission model is the
-// guarantee: see processes/permissions.ts. The stubs in guarded-files.ts and guarded-system.ts only let such code go on.
+// The guard keeps the user's code from changing anything, and collects what it tried. Node's
+// permission model is the guarantee: see processes/permissions.ts. The stubs in guarded-files.ts
+// and guarded-system.ts only let such code go on.
 import { cannotWrite } from '../../base/errors.ts';
 import { dropSystemPermissions } from './processes/permissions.ts';
 
 /** Something that guarded code tried to do. */
 export interface BlockedAttempt {
-  /** The file and line that tried, such as `src/seed.ts:5`, or only the file that was being loaded. */
+  /**
+   * The file and line that tried, such as `src/seed.ts:5`, or only the file that was being loaded.
+   */
   readonly place: string;
   /** The file that was being loaded, if it is another one. */
   readonly loaded?: string;
@@ -19,16 +22,26 @@ export interface BlockedAttempt {
 export const guard = {
   /** Whether the process runs under the permission model. */
   isOn: false,
-  /** Whether the process is guarded in order to call the factory of a single file. Unlike in a worker, that file's top level may use the system. */
+  /**
+   * Whether the process is guarded in order to call the factory of a single file. Unlike in a
+   * worker, that file's top level may use the system.
+   */
   isForFactory: false,
   /**
-   * Whether only files are guarded so far. The top level of a single file may start processes and use the network, because
-   * its machine may depend on their answers. That ends before Faultline calls a function of the file.
+   * Whether only files are guarded so far. The top level of a single file may start processes and
+   * use the network, because its machine may depend on their answers. That ends before Faultline
+   * calls a function of the file.
    */
   guardsOnlyFiles: false,
-  /** Whether the file's top level has started a process or used the network, so that a fully guarded copy of the file would differ. */
+  /**
+   * Whether the file's top level has started a process or used the network, so that a fully guarded
+   * copy of the file would differ.
+   */
   hasUsedSystem: false,
-  /** Whether the parent process has already run the top level of the user's file, and has shown its output. */
+  /**
+   * Whether the parent process has already run the top level of the user's file, and has shown its
+   * output.
+   */
   isSecondRun: false,
 };
 
@@ -46,7 +59,10 @@ export function withoutStubs<Result>(call: () => Result): Result {
   return withFlag('withoutStubs', call);
 }
 
-/** Lets a command read and write its own files synchronously, such as pages or traces, even in a guarded process. */
+/**
+ * Lets a command read and write its own files synchronously, such as pages or traces, even in a
+ * guarded process.
+ */
 export function onCommandFiles<Result>(access: () => Result): Result {
   return withFlag('commandFiles', () => withoutStubs(access));
 }
@@ -65,7 +81,9 @@ export function writing<Result>(path: string, write: () => Result): Result {
   }
 }
 
-/** Calls a function of the user's that makes a machine. From then on, all side effects are blocked. */
+/**
+ * Calls a function of the user's that makes a machine. From then on, all side effects are blocked.
+ */
 export function callFactory<Result>(call: () => Result): Result {
   if (guard.guardsOnlyFiles) dropSystemPermissions();
   guard.guardsOnlyFiles = false;
@@ -103,7 +121,10 @@ export function blockedAttempts(): readonly BlockedAttempt[] {
   );
 }
 
-/** Passes the attempts so far to a function, and each later one, unless another function gets them already. */
+/**
+ * Passes the attempts so far to a function, and each later one, unless another function gets them
+ * already.
+ */
 export function reportAttempts(report: (attempt: BlockedAttempt) => void): void {
   if (listener !== undefined) return;
   listener = report;

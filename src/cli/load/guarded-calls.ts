@@ -3,7 +3,10 @@ import { errorPlace, near } from '../failure.ts';
 import { addAttempt, guard, isStubbed, type BlockedAttempt } from './guard.ts';
 import { copyFolder, isLoading, loadedPath, noteFailedAttempt } from './interference.ts';
 
-/** What guarded code gets instead of a function of Node. `original` is bound to the object of the call. */
+/**
+ * What guarded code gets instead of a function of Node. `original` is bound to the object of the
+ * call.
+ */
 export type Replacement = (
   given: unknown[],
   original: (...given: unknown[]) => unknown,

@@ -1,5 +1,6 @@
-// Copy on write: guarded code changes private copies of files, and reads them back. A constructor that creates its data file
-// and then parses it works as it does in the application, whereas Node would refuse its first write.
+// Copy on write: guarded code changes private copies of files, and reads them back. A constructor
+// that creates its data file and then parses it works as it does in the application, whereas Node
+// would refuse its first write.
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve, sep } from 'node:path';
@@ -10,10 +11,15 @@ import { withoutStubs } from './guard.ts';
 import { callBack, intercept, noteAttempt, type Replacement } from './guarded-calls.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 
-/** What a function of `node:fs` does with a path argument. `opens` depends on the flags, and `inspects` reads a copy. */
+/**
+ * What a function of `node:fs` does with a path argument. `opens` depends on the flags, and
+ * `inspects` reads a copy.
+ */
 type Use = 'reads' | 'inspects' | 'writes' | 'removes' | 'opens';
 
-/** The functions of `node:fs` by the uses of their first arguments. Streams call `open` and `write`. */
+/**
+ * The functions of `node:fs` by the uses of their first arguments. Streams call `open` and `write`.
+ */
 const fileFunctions: readonly (readonly [uses: readonly Use[], names: string])[] = [
   [['reads'], 'access exists lstat opendir readdir realpath stat statfs watch'],
   [['opens'], 'open readFile'],
@@ -24,13 +30,19 @@ const fileFunctions: readonly (readonly [uses: readonly Use[], names: string])[]
   [['removes', 'writes'], 'rename'],
 ];
 
-/** The functions that make links. Guarded code skips them, because a link among the copies could lead to a real file. */
+/**
+ * The functions that make links. Guarded code skips them, because a link among the copies could
+ * lead to a real file.
+ */
 const linkingFunctions = ['link', 'symlink'];
 
 const flushingMethods = ['sync', 'datasync'];
 const attributeMethods = ['chmod', 'chown', 'utimes'];
 
-/** The maximum size of a file that is copied for guarded code. The copy of a larger file, such as a log, starts empty. */
+/**
+ * The maximum size of a file that is copied for guarded code. The copy of a larger file, such as a
+ * log, starts empty.
+ */
 const copiedBytesMax = 2 ** 26;
 
 /** The only folder in which Node lets this process write. */
@@ -65,7 +77,10 @@ export function guardFiles(): void {
   guardSqlite();
 }
 
-/** Turns `fsync`, `fchmod` and similar calls into no-ops. The permission model refuses them even for a private file. */
+/**
+ * Turns `fsync`, `fchmod` and similar calls into no-ops. The permission model refuses them even for
+ * a private file.
+ */
 export async function guardOpenFiles(): Promise<void> {
   // Node doesn't export the class `FileHandle`, so its prototype comes from an instance.
   const handle = await fs.promises.open(modulePath('index'));
@@ -171,7 +186,8 @@ function statOf(path: string): fs.Stats | undefined {
 
 /** SQLite opens its files without `node:fs`. */
 function guardSqlite(): void {
-  // The first `import` of this module fixes its named exports, and `syncBuiltinESMExports` skips it. So don't import it.
+  // The first `import` of this module fixes its named exports, and `syncBuiltinESMExports` skips
+  // it. So don't import it.
   const sqlite = process.getBuiltinModule('node:sqlite');
   for (const name of ['exec', 'prepare']) {
     intercept(sqlite.DatabaseSync.prototype, name, ([sql, ...rest], original) => {
@@ -194,7 +210,10 @@ function guardSqlite(): void {
   );
 }
 
-/** Like {@link redirected}, but converts a URL or a URI to a path, because the permission model accepts only paths. */
+/**
+ * Like {@link redirected}, but converts a URL or a URI to a path, because the permission model
+ * accepts only paths.
+ */
 function redirectedDatabase(location: unknown, use: Use): unknown {
   const name =
     location instanceof Uint8Array
@@ -205,7 +224,9 @@ function redirectedDatabase(location: unknown, use: Use): unknown {
   return path === ':memory:' || path === '' ? path : redirected(path, use);
 }
 
-/** The database that a URI such as `file:data.db?cache=shared` names: https://sqlite.org/uri.html. */
+/**
+ * The database that a URI such as `file:data.db?cache=shared` names: https://sqlite.org/uri.html.
+ */
 function pathOfUri(uri: string): string {
   const url = new URL(uri);
   if (url.searchParams.get('mode') === 'memory') return ':memory:';

@@ -1,5 +1,6 @@
-// What guarded code gets instead of processes, threads, the network and native addons. Nothing here throws, because a function
-// that connects on the side must still return its machine. Failures arrive later, as they do when a server is down.
+// What guarded code gets instead of processes, threads, the network and native addons. Nothing here
+// throws, because a function that connects on the side must still return its machine. Failures
+// arrive later, as they do when a server is down.
 import childProcess, { type ChildProcess } from 'node:child_process';
 import dgram from 'node:dgram';
 import { subscribe } from 'node:diagnostics_channel';
@@ -21,8 +22,8 @@ import { dropCachePermission, dropSystemPermissions } from './processes/permissi
 let installed: Promise<void> | undefined;
 
 /**
- * Completes the guard of a guarded process, and does nothing in any other. It must precede the first of the user's files,
- * which may keep a function for later.
+ * Completes the guard of a guarded process, and does nothing in any other. It must precede the
+ * first of the user's files, which may keep a function for later.
  */
 export async function installGuard(): Promise<void> {
   if (guard.isOn) await (installed ??= install());

@@ -1,4 +1,7 @@
-/** What Vite's `import Worker from './file?worker'` gives to a user's code: a worker that never answers. */
+/**
+ * What Vite's `import Worker from './file?worker'` gives to a user's code: a worker that never
+ * answers.
+ */
 // oxlint-disable-next-line no-restricted-exports -- Vite's module has a default export.
 export default class IdleWorker extends EventTarget {
   postMessage(): void {

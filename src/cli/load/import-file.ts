@@ -21,7 +21,10 @@ import {
   type WrittenPlace,
 } from './written-code.ts';
 
-/** For each imported file, a function that is defined at its top level, and so closes over the file's variables. */
+/**
+ * For each imported file, a function that is defined at its top level, and so closes over the
+ * file's variables.
+ */
 export const scopes = new Map<string, () => unknown>();
 
 /** The exports of a module, by name. */
@@ -30,14 +33,18 @@ export type Exports = Readonly<Record<string, unknown>>;
 /** The bundles of the files that were imported, by path. */
 const bundles = new Map<string, Bundle>();
 
-/** For each bundle, the function that finds its code in the user's files. The newest bundle comes first. */
+/**
+ * For each bundle, the function that finds its code in the user's files. The newest bundle comes
+ * first.
+ */
 const placeFinders: FindPlace[] = [];
 
 /**
  * Imports a user's JavaScript or TypeScript file with all its imports. Types are not checked.
  *
  * @param path - An absolute path.
- * @param how - `partly` replaces what fails by stubs, and lists it in the export {@link unloadedExport}.
+ * @param how - `partly` replaces what fails by stubs, and lists it in the export
+ *   {@link unloadedExport}.
  * @throws Any error that the file throws; an error of esbuild if it doesn't compile.
  */
 export async function importFile(
@@ -98,8 +105,8 @@ async function partialBundle(path: string): Promise<Bundle> {
 }
 
 /**
- * The code of all files imported so far, with the modules that they import, except packages. It doesn't depend on
- * where the files are.
+ * The code of all files imported so far, with the modules that they import, except packages. It
+ * doesn't depend on where the files are.
  */
 export function importedCode(): string {
   // esbuild names each module in a comment, and removes all others.
@@ -121,7 +128,10 @@ export function bundledCode(path: string): string | undefined {
   return bundles.get(path)?.code;
 }
 
-/** A bundle without the folders of packages, of Faultline and of the project, which other installations have elsewhere. */
+/**
+ * A bundle without the folders of packages, of Faultline and of the project, which other
+ * installations have elsewhere.
+ */
 function withoutFolders(code: string, path: string): string {
   const folders: string[] = [];
   for (let at = dirname(path); at !== dirname(at); at = dirname(at)) folders.push(at);
@@ -136,8 +146,8 @@ function withoutFolders(code: string, path: string): string {
 }
 
 /**
- * Imports a file again, with fresh copies of all its modules except packages. Output of the copies during loading is
- * discarded, because the user has already seen it.
+ * Imports a file again, with fresh copies of all its modules except packages. Output of the copies
+ * during loading is discarded, because the user has already seen it.
  */
 export async function importCopy(path: string): Promise<Exports> {
   const { text } = bundles.get(path) ?? (await bundleFile(path));
@@ -171,7 +181,8 @@ async function importText(
   try {
     const file = join(folder, 'spec.mjs');
     writing(file, () => {
-      // If a module without an `await` throws a value that is no error, Node prints a line of its own source.
+      // If a module without an `await` throws a value that is no error, Node prints a line of its
+      // own source.
       writeFileSync(file, `${text}\nawait 0;${map}`);
     });
     const { default: whole, ...named } = (await import(pathToFileURL(file).href)) as Exports;

@@ -4,7 +4,10 @@ import { build, type BuildFailure, type BuildOptions } from 'esbuild';
 
 /** The files from which a bundle is made. */
 export interface ImportedFiles {
-  /** Absolute paths, without packages. After an error, those that the error names, also missing ones. */
+  /**
+   * Absolute paths, without packages. After an error, those that the error names, also missing
+   * ones.
+   */
   readonly files: readonly string[];
   /** The source map, or the errors. It changes with the files. */
   readonly version: string | undefined;
@@ -46,7 +49,8 @@ export function stampOf(paths: readonly string[]): string {
         const { mtimeMs, size } = statSync(path);
         return `${mtimeMs} ${size}`;
       } catch {
-        // Any error counts as a missing file, including a path through a file, which a wrong import can name.
+        // Any error counts as a missing file, including a path through a file, which a wrong import
+        // can name.
         return 'missing';
       }
     })

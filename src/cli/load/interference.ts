@@ -7,7 +7,9 @@ import { near, reportFailure } from '../failure.ts';
 import { endAtOnce, isEnding } from '../exit.ts';
 import { guard } from './guard.ts';
 
-/** The time limit for loading a spec. A slower one probably waits for an event that never happens. */
+/**
+ * The time limit for loading a spec. A slower one probably waits for an event that never happens.
+ */
 const loadingMaxMs = 60_000;
 
 interface WatchedSpec {
@@ -35,7 +37,10 @@ export function isLoading(): boolean {
   return spec?.isLoading === true;
 }
 
-/** The files for which the guard has refused a connection, a process or an addon. They don't notice discarded writes. */
+/**
+ * The files for which the guard has refused a connection, a process or an addon. They don't notice
+ * discarded writes.
+ */
 const refused = new Set<string>();
 
 /** Records that the file that was loaded last may fail or wait because of the guard. */
@@ -49,8 +54,8 @@ export function hasFailedAttempts(): boolean {
 }
 
 /**
- * Loads a spec file, and from then on reports anything in it that prevents a correct result: exiting the process, never
- * finishing to load, or leaving an error uncaught.
+ * Loads a spec file, and from then on reports anything in it that prevents a correct result:
+ * exiting the process, never finishing to load, or leaving an error uncaught.
  *
  * @param path - The path as the user typed it.
  */
@@ -62,10 +67,12 @@ export async function whileWatching<Value>(
   else spec.restore?.();
   const loading: WatchedSpec = { path, isLoading: true, isProgram: false };
   spec = loading;
-  // This timer alone doesn't keep the process alive. If nothing else does, the process exits, which is detected too.
+  // This timer alone doesn't keep the process alive. If nothing else does, the process exits, which
+  // is detected too.
   const giveUp = () => endAtOnce(reportFailure(neverLoaded(path)));
   const limit = setTimeout(giveUp, loadingMaxMs).unref();
-  // If the process ended by itself, Node would warn of an unsettled `await` in Faultline's own code.
+  // If the process ended by itself, Node would warn of an unsettled `await` in Faultline's own
+  // code.
   const giveUpIfIdle = () => hasFailedAttempts() || giveUp();
   process.on('beforeExit', giveUpIfIdle);
   try {
@@ -90,8 +97,8 @@ export async function whileWatching<Value>(
 const idleMaxMs = 1000;
 
 /**
- * Awaits a value, but fails if it only waits after an attempt has failed: some clients retry a connection forever.
- * Only idle time counts, so a busy machine doesn't change the result.
+ * Awaits a value, but fails if it only waits after an attempt has failed: some clients retry a
+ * connection forever. Only idle time counts, so a busy machine doesn't change the result.
  */
 export async function unlessBlocked<Value>(awaited: Value): Promise<Awaited<Value>> {
   if (!guard.isOn) return await awaited;
@@ -105,7 +112,8 @@ export async function unlessBlocked<Value>(awaited: Value): Promise<Awaited<Valu
         fail(new Error('It waits for a connection or a process that Faultline has blocked.'));
     }, idleMaxMs / 4).unref();
   });
-  // Without a failed attempt, a file that waits for nothing still ends the process, which is reported.
+  // Without a failed attempt, a file that waits for nothing still ends the process, which is
+  // reported.
   const keepAlive = () => hasFailedAttempts() && timer?.ref();
   process.on('beforeExit', keepAlive);
   try {
@@ -117,8 +125,9 @@ export async function unlessBlocked<Value>(awaited: Value): Promise<Awaited<Valu
 }
 
 /**
- * Decides how to treat the uncaught errors of a spec. A file with a machine can be a complete program that starts an
- * actor, calls a server and exits, none of which affects the machine. A protocol must not leave errors.
+ * Decides how to treat the uncaught errors of a spec. A file with a machine can be a complete
+ * program that starts an actor, calls a server and exits, none of which affects the machine. A
+ * protocol must not leave errors.
  *
  * @param isProgram - Whether the file exports a machine rather than a protocol.
  * @throws The first error of a protocol.
@@ -134,7 +143,10 @@ export function settleErrors(isProgram: boolean): void {
   if (error !== undefined) throw error as Error;
 }
 
-/** Discards what a machine logs in its thousands of steps, also through a logger that has kept the console or a stream. */
+/**
+ * Discards what a machine logs in its thousands of steps, also through a logger that has kept the
+ * console or a stream.
+ */
 export function discardLogs(): void {
   globalThis.console = new Proxy(globalThis.console, { get: () => () => undefined });
   if (spec === undefined) return;
@@ -149,7 +161,9 @@ export function discardLogs(): void {
   };
 }
 
-/** Keeps a program that is still running from exiting the process or printing between the results. */
+/**
+ * Keeps a program that is still running from exiting the process or printing between the results.
+ */
 function detach(loaded: WatchedSpec): () => void {
   const { stdout } = process;
   const exit = process.exit.bind(process);
@@ -178,9 +192,11 @@ function watchProcess(): void {
     if (early !== undefined) process.exitCode = reportFailure(early);
   });
   const fail = (what: string, fix: string) => (error: unknown) => {
-    // Errors after the result is printed don't affect it, and neither do errors that only a second copy causes.
+    // Errors after the result is printed don't affect it, and neither do errors that only a second
+    // copy causes.
     if (isEnding() || isOfCopy(error) || spec!.isProgram) return;
-    // If the guard has blocked a connection, ignore the errors with which a client library reports that.
+    // If the guard has blocked a connection, ignore the errors with which a client library reports
+    // that.
     if (hasFailedAttempts() && !(error instanceof Error && originOf(error.stack ?? '').isOwn))
       return;
     const left = leftError(error, what, fix);
@@ -194,7 +210,10 @@ function watchProcess(): void {
   process.on('uncaughtException', fail('throws an error that nothing catches', 'catch it.'));
 }
 
-/** The reason why the process exits before the command has a result. Undefined if Faultline exits it. */
+/**
+ * The reason why the process exits before the command has a result. Undefined if Faultline exits
+ * it.
+ */
 function earlyEnd(stack: string): unknown {
   const { path } = spec!;
   if (!stack.includes('process.exit')) return isLoading() ? neverLoaded(path) : undefined;
@@ -231,7 +250,10 @@ function leftError(error: unknown, what: string, fix: string): unknown {
 /** The prefix of the folder for additional copies of a spec. */
 export const copyFolder = 'faultline-copy-';
 
-/** Whether only an additional copy of the spec's modules causes an error, for example by opening the same port. */
+/**
+ * Whether only an additional copy of the spec's modules causes an error, for example by opening the
+ * same port.
+ */
 function isOfCopy(error: unknown): boolean {
   if (!(error instanceof Error)) return false;
   const { code, stack = '' } = error as NodeJS.ErrnoException;

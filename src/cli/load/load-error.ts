@@ -104,7 +104,10 @@ function xstate4In(message: string): OldSyntax | undefined {
   return now === undefined ? undefined : { is: name!, now };
 }
 
-/** esbuild writes `/path/file.ts:3:5: ERROR: …`; Node puts `file:///path/file.js:3` before its stack. */
+/**
+ * esbuild writes `/path/file.ts:3:5: ERROR: …`; Node puts `file:///path/file.js:3` before its
+ * stack.
+ */
 function syntaxPlace(
   message: string,
   stack: string,

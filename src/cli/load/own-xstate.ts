@@ -1,4 +1,5 @@
-// Importing this module makes all later imports of `xstate` in this thread load the copy that Faultline brings along.
+// Importing this module makes all later imports of `xstate` in this thread load the copy that
+// Faultline brings along.
 import { registerHooks } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { buildFolder } from '../../base/package-files.ts';

@@ -12,18 +12,21 @@ import { emptyBrowser } from '../../check/machine/empty-browser.ts';
 import { unlessBlocked } from './interference.ts';
 
 /**
- * Makes a bundle load as far as it can. Each statement at its top level runs on its own; if one fails, its variables get
- * stubs. A machine rarely needs what fails outside its application: a connection, a generated file, a web page.
+ * Makes a bundle load as far as it can. Each statement at its top level runs on its own; if one
+ * fails, its variables get stubs. A machine rarely needs what fails outside its application: a
+ * connection, a generated file, a web page.
  *
  * @param code - As esbuild writes it, with `var` for all variables at the top level.
- * @returns The same lines, so that the source map stays valid. They need a {@link PartialLoad} in `$load`.
+ * @returns The same lines, so that the source map stays valid. They need a {@link PartialLoad} in
+ *   `$load`.
  */
 export function withEachStatementTried(code: string): string {
   let program: Program;
   try {
     program = parse(code, { ecmaVersion: 'latest', sourceType: 'module' });
   } catch {
-    // If the code can't be parsed here, it loads completely or not at all, and Node.js reports any error.
+    // If the code can't be parsed here, it loads completely or not at all, and Node.js reports any
+    // error.
     return code;
   }
   let tried = '';
@@ -57,7 +60,9 @@ function triedStatement(statement: SyntaxNode, text: string): string {
   return `try{${withLimitedWaits(statement, text)}}catch($error){$load.fail($error);${replaced.join('')}}`;
 }
 
-/** Lets each `await` outside a function fail if it waits for something that the guard has blocked. */
+/**
+ * Lets each `await` outside a function fail if it waits for something that the guard has blocked.
+ */
 function withLimitedWaits(statement: SyntaxNode, text: string): string {
   const nodes = text.includes('await') ? nodesIn(statement) : [];
   const functions = nodes.filter((node) => 'params' in node);
@@ -72,7 +77,10 @@ function withLimitedWaits(statement: SyntaxNode, text: string): string {
     .reduce((code, { at, added }) => code.slice(0, at) + added + code.slice(at), text);
 }
 
-/** Whether a statement is esbuild's `init_…()`. After that fails, the variables of a whole module would be undefined. */
+/**
+ * Whether a statement is esbuild's `init_…()`. After that fails, the variables of a whole module
+ * would be undefined.
+ */
 function startsModule(statement: SyntaxNode): boolean {
   if (statement.type !== 'ExpressionStatement') return false;
   const { expression } = statement;
@@ -121,8 +129,8 @@ export class PartialLoad {
   readonly #examples = new Map<string, string>();
 
   /**
-   * Environment variables, with an example for each key or address of a service that isn't set. Many programs refuse to
-   * load without them.
+   * Environment variables, with an example for each key or address of a service that isn't set.
+   * Many programs refuse to load without them.
    */
   withExamples(variables: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
     return new Proxy(variables, {
@@ -175,7 +183,8 @@ export class PartialLoad {
     const examples = [...this.#examples].map(
       ([name, value]) => `${name} isn't set, and is assumed to be "${value}"`,
     );
-    // The assumed variables come first and count as one reason, because a result lists only a few reasons.
+    // The assumed variables come first and count as one reason, because a result lists only a few
+    // reasons.
     const assumed = examples.length === 0 ? [] : [examples.join('; ')];
     return {
       names: this.#names,

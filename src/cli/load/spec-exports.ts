@@ -38,8 +38,8 @@ export interface ExportChoice {
 }
 
 /**
- * Selects the protocol of a file. A machine becomes a protocol with a single process, but only if it is requested or
- * the file exports no protocol.
+ * Selects the protocol of a file. A machine becomes a protocol with a single process, but only if
+ * it is requested or the file exports no protocol.
  *
  * @throws FaultlineError `FL603` if the file exports neither, or several.
  */
@@ -51,7 +51,8 @@ export function chosenProtocol(module: Exports, { path, id, notes }: ExportChoic
   const ready = machinesIn(exports, path);
   const isReady = protocols.length > 0 || ready.some(isWanted);
   const made = isReady ? [] : machinesIn(machinesMade(exports, path, notes), path);
-  // If a file declares a protocol but doesn't export it, its machines are only parts, and shouldn't be checked alone.
+  // If a file declares a protocol but doesn't export it, its machines are only parts, and shouldn't
+  // be checked alone.
   const isPart = id === undefined && !isReady && hiddenResult(path, 'defineProtocol') !== undefined;
   const isFound = isReady || isPart || made.some(isWanted);
   const hidden = isFound ? [] : machinesIn(hiddenIn(module), path);
@@ -92,7 +93,10 @@ export interface OfferedMachine extends NamedMachine {
   readonly access: 'exported' | 'made' | 'hidden';
 }
 
-/** All protocols and machines of a file, also those that its functions make with generated arguments. */
+/**
+ * All protocols and machines of a file, also those that its functions make with generated
+ * arguments.
+ */
 export function offeredBy(
   module: Exports,
   path: string,
@@ -103,7 +107,8 @@ export function offeredBy(
     machinesIn(found, path).map((one) => ({ ...one, access }));
   const ready = [...listed('exported', exports), ...listed('hidden', hiddenIn(module))];
   if (protocols.length > 0) return { protocols, machines: ready };
-  // An exported configuration for `createMachine` counts as a machine only if the file makes no machine itself.
+  // An exported configuration for `createMachine` counts as a machine only if the file makes no
+  // machine itself.
   const makers = Object.entries(exports).filter(
     ([, one]) => typeof one === 'function' || ready.length === 0,
   );
@@ -111,7 +116,8 @@ export function offeredBy(
     'made',
     Object.fromEntries(makers.map(([name, one]) => [name, madeOf(one, {})])),
   );
-  // Unexported factories can't be asked for by name, but calling them lets the listeners for new machines record theirs.
+  // Unexported factories can't be asked for by name, but calling them lets the listeners for new
+  // machines record theirs.
   for (const one of Object.values(hiddenIn(module))) if (typeof one === 'function') madeOf(one, {});
   return { protocols, machines: [...ready, ...made] };
 }
@@ -168,9 +174,11 @@ function machinesIn(exports: Exports, path: string): readonly NamedMachine[] {
 }
 
 /**
- * The machines that a file exports in another form: as a function that makes one, or as what `createMachine` takes.
+ * The machines that a file exports in another form: as a function that makes one, or as what
+ * `createMachine` takes.
  *
- * @throws FaultlineError `FL603` if the only function needs arguments, or if this process isn't guarded.
+ * @throws FaultlineError `FL603` if the only function needs arguments, or if this process isn't
+ *   guarded.
  */
 function machinesMade(exports: Exports, path: string, notes: MachineNotes): Exports {
   const factory = Object.keys(exports).find((name) => isFactory(exports[name]));

@@ -52,12 +52,12 @@ export interface FoundSpec {
  * Finds the protocol or machine that the user requested.
  *
  * @param spec - The name of a bundled spec, or the path of a file, or `path#name`.
- * @param surroundings - What to assume about the environment of a machine, or a function that reads it. It isn't called for a file
- * with a protocol, which declares its own.
- * @param takesSteps - Whether the command runs the charts. Only then are they compared with a fresh copy, which loads
- * the file again and can be slow.
- * @throws FaultlineError `FL602` for an unknown spec, `FL603` if the file can't be loaded or the protocol is ambiguous;
- * the spec's own error for an invalid declaration.
+ * @param surroundings - What to assume about the environment of a machine, or a function that reads
+ *   it. It isn't called for a file with a protocol, which declares its own.
+ * @param takesSteps - Whether the command runs the charts. Only then are they compared with a fresh
+ *   copy, which loads the file again and can be slow.
+ * @throws FaultlineError `FL602` for an unknown spec, `FL603` if the file can't be loaded or the
+ *   protocol is ambiguous; the spec's own error for an invalid declaration.
  */
 export async function findSpec(
   spec: string,
@@ -76,7 +76,8 @@ export async function findSpec(
     if (!hasProtocol(exports, id)) interference?.discardLogs();
     protocol = chosenProtocol(exports, { path, id, notes });
   } catch (error) {
-    // Ignore uncaught errors from now on. An actor that the file has started may fail for the same reason, with a less useful error.
+    // Ignore uncaught errors from now on. An actor that the file has started may fail for the same
+    // reason, with a less useful error.
     interference?.settleErrors(true);
     throw error;
   }
@@ -122,7 +123,10 @@ export async function findSpec(
   return { ...found, variables };
 }
 
-/** The assumptions about a machine's environment. They aren't read for a protocol, which declares its own events. */
+/**
+ * The assumptions about a machine's environment. They aren't read for a protocol, which declares
+ * its own events.
+ */
 async function notesFrom(
   surroundings: MachineNotes | (() => Promise<MachineNotes>),
   isProtocol: boolean,
@@ -131,7 +135,10 @@ async function notesFrom(
   return isProtocol ? {} : surroundings();
 }
 
-/** The same machine with generated values of its declared types. The compiler is loaded only if values or event types were generated. */
+/**
+ * The same machine with generated values of its declared types. The compiler is loaded only if
+ * values or event types were generated.
+ */
 async function withDeclaredTypes(
   { protocol, file, notes }: Pick<FoundSpec, 'protocol' | 'file' | 'notes'>,
   exports: Exports,
@@ -169,7 +176,8 @@ function loadsOnlyOnce(path: string, cause: unknown): FaultlineError {
 }
 
 /**
- * The exports of a file that can't be loaded as a whole, if its machine can, or if it lacks only environment variables.
+ * The exports of a file that can't be loaded as a whole, if its machine can, or if it lacks only
+ * environment variables.
  *
  * @param error - Why it can't be loaded. It is thrown again if the file has no such machine.
  */

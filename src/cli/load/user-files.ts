@@ -18,8 +18,9 @@ const loaders = {
 } as const;
 
 /**
- * Loads a file as esbuild does, but with its own path in `import.meta` and `__dirname`, wherever the bundle runs.
- * The text of the file stays as it is: esbuild's `define` replaces only code, never strings or comments.
+ * Loads a file as esbuild does, but with its own path in `import.meta` and `__dirname`, wherever
+ * the bundle runs. The text of the file stays as it is: esbuild's `define` replaces only code,
+ * never strings or comments.
  *
  * @param main - The user's file itself, of which all machines are wanted.
  * @param draft - The text to use instead of the file's.
@@ -65,7 +66,10 @@ export const userFiles = (main: string, draft?: string): Plugin => ({
   },
 });
 
-/** esbuild finds a file whose import differs in case, as macOS and Windows do, and returns the path of the import. */
+/**
+ * esbuild finds a file whose import differs in case, as macOS and Windows do, and returns the path
+ * of the import.
+ */
 function withRealCase(path: string): string {
   if (existsSync(path) || !existsSync(dirname(path))) return path;
   const isSame = (name: string) => name.toLowerCase() === basename(path).toLowerCase();
@@ -79,7 +83,10 @@ const places = {
   __filename: 'faultline$filename',
 };
 
-/** Declares the variables of {@link places}, without moving any line. `resolve` needs a bundle that defines `$resolve`. */
+/**
+ * Declares the variables of {@link places}, without moving any line. `resolve` needs a bundle that
+ * defines `$resolve`.
+ */
 function withPlaces(text: string, path: string): string {
   if (!/\bimport\s*\.\s*meta\b|__dirname|__filename/.test(text)) return text;
   const url = JSON.stringify(pathToFileURL(path).href);
@@ -92,8 +99,8 @@ function withPlaces(text: string, path: string): string {
 }
 
 /**
- * Compiles a file with decorators on parameters, as NestJS has them. Only TypeScript's older decorators allow that, and
- * esbuild reads no tsconfig.json for a file that a plugin has found.
+ * Compiles a file with decorators on parameters, as NestJS has them. Only TypeScript's older
+ * decorators allow that, and esbuild reads no tsconfig.json for a file that a plugin has found.
  */
 async function withOldDecorators(contents: string, loader: Loader, sourcefile: string) {
   if (!loader.startsWith('ts') || !/\bconstructor\s*\([^)]*?(?<![\w'"])@\w/.test(contents))
@@ -111,14 +118,20 @@ async function withOldDecorators(contents: string, loader: Loader, sourcefile: s
   return { contents: (await transform(contents, options)).code, loader: 'jsx' as const };
 }
 
-/** Enables Immer's plugins for a file that uses Immer. An application does so when it starts, in a file that isn't loaded. */
+/**
+ * Enables Immer's plugins for a file that uses Immer. An application does so when it starts, in a
+ * file that isn't loaded.
+ */
 async function immerSetup(text: string, loader: Loader): Promise<string> {
   const importsProduce = /^import\s(?!type\b)[^;'"]*\bproduce[^;'"]*['"]immer['"]/m;
   if (!importsProduce.test(text) || !importsProduce.test(await codeOnly(text, loader))) return '';
   return `\nimport { enableMapSet as $enableMapSet, enablePatches as $enablePatches } from 'immer';\n$enableMapSet();\n$enablePatches();`;
 }
 
-/** An export of the machines that a file makes at its top level and doesn't export, and of what it makes them with. */
+/**
+ * An export of the machines that a file makes at its top level and doesn't export, and of what it
+ * makes them with.
+ */
 async function exportOfHidden(text: string, loader: Loader): Promise<string> {
   const statements = text.split(/^(?=[A-Za-z@])/m);
   const names = statements.flatMap((statement) => {
@@ -132,14 +145,18 @@ async function exportOfHidden(text: string, loader: Loader): Promise<string> {
     names.push(name!);
   // Only an ES module can take an extra export. A CommonJS module has a single one.
   if (names.length === 0 || !/^(?:import|export)\b/m.test(await codeOnly(text, loader))) return '';
-  // Test each name with `typeof`, because the line that declares it may be inside a comment or a function.
+  // Test each name with `typeof`, because the line that declares it may be inside a comment or a
+  // function.
   const fields = [...new Set(names)].map(
     (name) => `...(typeof ${name} !== 'undefined' && { ${name} })`,
   );
   return `\nexport const ${hiddenMachines} = { ${fields.join(', ')} };`;
 }
 
-/** A file without comments and with each template string on one line, so that whatever starts a line is code. */
+/**
+ * A file without comments and with each template string on one line, so that whatever starts a line
+ * is code.
+ */
 async function codeOnly(text: string, loader: Loader): Promise<string> {
   const supported = { 'template-literal': false };
   const compiled = transform(text, { loader, supported, legalComments: 'none' });

@@ -4,10 +4,11 @@ import { unescape } from 'node:querystring';
 import type { Bundle } from './bundle-file.ts';
 
 /**
- * Makes a function that finds code of a bundle in the user's files, with the types, the names and the constants that
- * compiling has removed or changed.
+ * Makes a function that finds code of a bundle in the user's files, with the types, the names and
+ * the constants that compiling has removed or changed.
  *
- * @returns A function from compiled code to the text of its file, from the same place on. Undefined for other code.
+ * @returns A function from compiled code to the text of its file, from the same place on. Undefined
+ *   for other code.
  */
 export function writtenCodeIn(bundle: Bundle): (compiled: string) => string | undefined {
   const find = writtenPlacesIn(bundle, '');
@@ -29,7 +30,10 @@ export interface WrittenPlace {
   readonly column: number;
 }
 
-/** Finds compiled code in the user's files. If it occurs several times, the last occurrence up to line `near` of the bundle counts, from 0. */
+/**
+ * Finds compiled code in the user's files. If it occurs several times, the last occurrence up to
+ * line `near` of the bundle counts, from 0.
+ */
 export type FindPlace = (compiled: string, near?: number) => WrittenPlace | undefined;
 
 /**

@@ -10,8 +10,8 @@ const needed = `Faultline needs XState 5`;
 const versions = { used: '', ofFiles: new Set<string>() };
 
 /**
- * Chooses the XState that runs the charts, before any module that needs it is loaded: the installed one, or Faultline's
- * own if that is too old.
+ * Chooses the XState that runs the charts, before any module that needs it is loaded: the installed
+ * one, or Faultline's own if that is too old.
  *
  * @throws FaultlineError `FL608` without XState 5.
  */
@@ -33,7 +33,10 @@ export async function chooseXState(version = xstateVersion(import.meta.url)): Pr
   if (!process.execArgv.includes(own)) process.execArgv.push('--import', own);
 }
 
-/** Says that the user's files were loaded with another XState than that of their project. Undefined if they weren't. */
+/**
+ * Says that the user's files were loaded with another XState than that of their project. Undefined
+ * if they weren't.
+ */
 export function otherXStateText(): string | undefined {
   const others = [...versions.ofFiles].filter((version) => version !== versions.used);
   if (others.length === 0) return undefined;
@@ -41,8 +44,8 @@ export function otherXStateText(): string | undefined {
 }
 
 /**
- * Rejects a file that is written for XState 6. The command loads it with its own XState 5, which would ignore the
- * functions that are the transitions and actions of XState 6.
+ * Rejects a file that is written for XState 6. The command loads it with its own XState 5, which
+ * would ignore the functions that are the transitions and actions of XState 6.
  *
  * @param file - Absolute path of a file that imports XState.
  * @throws FaultlineError `FL608`.

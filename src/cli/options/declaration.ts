@@ -11,7 +11,10 @@ export interface CommandDeclaration {
   /** A one-sentence description. */
   readonly says: string;
   readonly sections: readonly SectionDeclaration[];
-  /** Additional notes, in lines of at most 80 characters. If a section is advanced, so is what follows an empty line. */
+  /**
+   * Additional notes, in lines of at most 80 characters. If a section is advanced, so is what
+   * follows an empty line.
+   */
   readonly notes: readonly string[];
   /** What its exit codes mean, in lines of at most 73 characters. */
   readonly exits?: { readonly [Name in keyof typeof exitCodes]?: string };

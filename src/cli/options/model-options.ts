@@ -35,13 +35,14 @@ export interface OpenSpec<Values> {
 }
 
 /**
- * Loads the spec of a command. A parameter of the spec wins over an option of the same name, which keeps its second
- * name: `--option:crashes`.
+ * Loads the spec of a command. A parameter of the spec wins over an option of the same name, which
+ * keeps its second name: `--option:crashes`.
  *
  * @param typed - The command line. Read its options only from the result.
  * @param spec - Default: the argument.
  * @param takesSteps - See {@link findSpec}.
- * @throws FaultlineError of {@link findSpec}, and `FL601` for a wrong number of arguments or an invalid `--events`.
+ * @throws FaultlineError of {@link findSpec}, and `FL601` for a wrong number of arguments or an
+ *   invalid `--events`.
  */
 export async function openSpec<Values extends ModelValues>(
   typed: CommandInput<Values>,
@@ -58,8 +59,8 @@ export async function openSpec<Values extends ModelValues>(
 /**
  * Reads size, parameters, mutation and faults from the command line.
  *
- * @throws FaultlineError `FL601` for an unknown option, `FL103` for an unknown size, `FL105` for an unknown mutation,
- * and the errors of `modelOf` for other invalid choices.
+ * @throws FaultlineError `FL601` for an unknown option, `FL103` for an unknown size, `FL105` for an
+ *   unknown mutation, and the errors of `modelOf` for other invalid choices.
  */
 export async function modelChoices(
   { found, given }: OpenSpec<ModelValues>,
@@ -173,7 +174,8 @@ const needs: readonly {
 ];
 
 /**
- * Refuses options about faults that can't occur. An option that only forbids something is always accepted.
+ * Refuses options about faults that can't occur. An option that only forbids something is always
+ * accepted.
  *
  * @throws FaultlineError `FL601`.
  */

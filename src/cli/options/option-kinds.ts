@@ -23,7 +23,10 @@ export function textOption(value: string, says: string): OptionDeclaration<strin
   return { value, says, read: requireText };
 }
 
-/** An option with the path of a file or folder. A path that looks like a number, such as `007` or `1.10`, stays as written. */
+/**
+ * An option with the path of a file or folder. A path that looks like a number, such as `007` or
+ * `1.10`, stays as written.
+ */
 export function pathOption(value: string, says: string): OptionDeclaration<string> {
   return {
     value,
@@ -137,7 +140,10 @@ export function threadsOption(says: string): OptionDeclaration<number> {
 
 const mebibytesOf: Readonly<Record<string, number>> = { m: 1, g: 2 ** 10, t: 2 ** 20 };
 
-/** An option with an amount of memory, such as `500MB` or `6GB`. Its value and a bare number are in MiB. */
+/**
+ * An option with an amount of memory, such as `500MB` or `6GB`. Its value and a bare number are in
+ * MiB.
+ */
 export function memorySizeOption(says: string): OptionDeclaration<number> {
   const fix = 'give a size such as 500MB or 6GB, or a whole number of MiB.';
   const read = (written: WrittenValue, name: string) => {
@@ -149,7 +155,10 @@ export function memorySizeOption(says: string): OptionDeclaration<number> {
   return { value: '<size>', says, read };
 }
 
-/** An option with a duration, such as `30s` or `5m`. Its value is in milliseconds, and a bare number is in seconds. */
+/**
+ * An option with a duration, such as `30s` or `5m`. Its value is in milliseconds, and a bare number
+ * is in seconds.
+ */
 export function durationOption(says: string): OptionDeclaration<number> {
   const read = (written: WrittenValue, name: string) => {
     const ms =

@@ -6,7 +6,8 @@ import type { CheckResult } from '../../check/result.ts';
 /**
  * A parsed command line.
  *
- * @typeParam Values - The types of the options that can be read, by name in camelCase. `InputOf` derives them for a command.
+ * @typeParam Values - The types of the options that can be read, by name in camelCase. `InputOf`
+ *   derives them for a command.
  */
 export interface CommandInput<Values = object> {
   /** The name of the command. */
@@ -16,8 +17,8 @@ export interface CommandInput<Values = object> {
   /** All arguments, for a command that accepts several. */
   readonly arguments: readonly string[];
   /**
-   * The values of the command's own options. Each is checked when it is read, because until the spec is loaded, it may be
-   * meant for a parameter. Reading an invalid one throws `FL601`.
+   * The values of the command's own options. Each is checked when it is read, because until the
+   * spec is loaded, it may be meant for a parameter. Reading an invalid one throws `FL601`.
    */
   readonly options: { readonly [Name in keyof Values]: Values[Name] | undefined };
   /** The command's own options that are on the command line, unchecked. */
@@ -29,7 +30,8 @@ export interface CommandInput<Values = object> {
   /** All arguments of `faultline`, as typed. */
   readonly argv: readonly string[];
   /**
-   * Parses the command line again for a spec with these parameters, each of which wins over an option of the same name.
+   * Parses the command line again for a spec with these parameters, each of which wins over an
+   * option of the same name.
    *
    * @throws FaultlineError `FL601` for too many or too few arguments.
    */
@@ -43,7 +45,10 @@ export interface WrittenOption {
   readonly value: WrittenValue;
 }
 
-/** The text after an option. True without one, false with `--no-`, and a list if the option is repeated. */
+/**
+ * The text after an option. True without one, false with `--no-`, and a list if the option is
+ * repeated.
+ */
 export type WrittenValue = string | boolean | readonly (string | boolean)[];
 
 /** Runs a command. */
@@ -55,8 +60,8 @@ export function flagOf(name: string): string {
 }
 
 /**
- * The name under which an option can always be given, even if the spec has a parameter of the same name. No parameter
- * can have such a name.
+ * The name under which an option can always be given, even if the spec has a parameter of the same
+ * name. No parameter can have such a name.
  */
 export function secondName(option: string): string {
   return `option:${option}`;
@@ -138,20 +143,32 @@ export function exitCodeOf(
   return verdict === 'unknown' ? exitCodes.unknown : exitCodes.holds;
 }
 
-/** The share of the available memory that states may take. The rest is for XState, the tables and other programs. */
+/**
+ * The share of the available memory that states may take. The rest is for XState, the tables and
+ * other programs.
+ */
 const shareOfStates = 0.6;
 
-/** The bytes that the states of a search may take: `--memory-max`, or a share of the available memory. */
+/**
+ * The bytes that the states of a search may take: `--memory-max`, or a share of the available
+ * memory.
+ */
 function memoryLimit(given: MemoryInput): number {
   const mebibytes =
     given.options.memoryMax ?? Math.floor((shareOfStates * availableMemory()) / 2 ** 20);
   return mebibytes * 2 ** 20;
 }
 
-/** Beyond `--memory-max`, the process may use this share of that limit, and this much for Node, the spec and garbage. */
+/**
+ * Beyond `--memory-max`, the process may use this share of that limit, and this much for Node, the
+ * spec and garbage.
+ */
 const overhead = { share: 0.2, bytes: 282 * 2 ** 20 };
 
-/** The limits on memory of a search. It only estimates its own memory, so that of the process is watched, too. */
+/**
+ * The limits on memory of a search. It only estimates its own memory, so that of the process is
+ * watched, too.
+ */
 export function memoryOptions(given: MemoryInput) {
   return {
     bytesMax: memoryLimit(given),

@@ -5,17 +5,26 @@ import { secondName, type WrittenValue } from './options.ts';
 /** The words of a command line, sorted into arguments and options. */
 export interface ParsedArgv {
   readonly args: readonly string[];
-  /** By name in camelCase, in the order of the command line. Of `--states-max` and `--statesMax`, the later one wins. */
+  /**
+   * By name in camelCase, in the order of the command line. Of `--states-max` and `--statesMax`,
+   * the later one wins.
+   */
   readonly options: ReadonlyMap<string, WrittenValue>;
 }
 
 /** What has to be known about options to parse a command line. */
 export interface OptionSyntax {
-  /** The options without a value. Any other takes the next word, because it may be a parameter of the spec. */
+  /**
+   * The options without a value. Any other takes the next word, because it may be a parameter of
+   * the spec.
+   */
   readonly switches: ReadonlySet<string>;
   /** The option that each letter stands for. */
   readonly letters: ReadonlyMap<string, string>;
-  /** The parameters of the spec, once it is loaded. `--no-write-back` sets one that is named `noWriteBack`. */
+  /**
+   * The parameters of the spec, once it is loaded. `--no-write-back` sets one that is named
+   * `noWriteBack`.
+   */
   readonly parameters?: readonly string[];
 }
 
@@ -71,7 +80,10 @@ function turnedOffBy(
   return isParameter ? undefined : negated;
 }
 
-/** Whether a token can be an argument or a value. A lone `-` can't, because no command reads a file from stdin. */
+/**
+ * Whether a token can be an argument or a value. A lone `-` can't, because no command reads a file
+ * from stdin.
+ */
 function isWord<Token extends { readonly kind: string; readonly value?: string | undefined }>(
   token: Token | undefined,
 ): token is Token & { readonly kind: 'positional' } {
@@ -101,7 +113,10 @@ export function withRepetition(
   return before === undefined ? value : [before, value].flat();
 }
 
-/** `parseArgs` would read the `-1` in `--participants -1`, and all of `-n=3` and `-no-heal`, as groups of letters. */
+/**
+ * `parseArgs` would read the `-1` in `--participants -1`, and all of `-n=3` and `-no-heal`, as
+ * groups of letters.
+ */
 function withInlineValues(argv: readonly string[]): string[] {
   const joined: string[] = [];
   for (const [index, word] of argv.entries()) {

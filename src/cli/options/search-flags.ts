@@ -21,7 +21,8 @@ export interface SearchChoice {
 }
 
 /**
- * Chooses the search. For people, searches take turns. Programs rely on the depth and the counts of the plain search.
+ * Chooses the search. For people, searches take turns. Programs rely on the depth and the counts of
+ * the plain search.
  *
  * @throws FaultlineError `FL403` for flags that exclude each other.
  */

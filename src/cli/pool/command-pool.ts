@@ -1,4 +1,7 @@
-/** The pool of `mutate`, `docs` and `walk`. Its workers load a spec once, and take one job after another. */
+/**
+ * The pool of `mutate`, `docs` and `walk`. Its workers load a spec once, and take one job after
+ * another.
+ */
 import { availableParallelism } from 'node:os';
 import { residentLimit, type CommandInput } from '../options/options.ts';
 import { addAttempt, guard } from '../load/guard.ts';
@@ -55,7 +58,8 @@ export function withPool<Progress, Task, Result>(
         return worker;
       },
       onTick: () => {
-        // This also shows that the process still reacts to signals, while it only waits for its workers.
+        // This also shows that the process still reacts to signals, while it only waits for its
+        // workers.
         void visible.pause();
         if (last !== undefined) update(last);
       },
@@ -88,7 +92,8 @@ function startWorker<Task>(
     (event) => {
       if (event.kind === 'message') onReply(event.message as WorkerReply);
       if (event.kind === 'memory') worker.bytes = event.bytes;
-      // A worker's blocked attempts only count if this process is guarded too. Otherwise this process has already done the same unhindered.
+      // A worker's blocked attempts only count if this process is guarded too. Otherwise this
+      // process has already done the same unhindered.
       if (event.kind === 'attempt' && setup.isGuarded) addAttempt(event.attempt);
       if (event.kind !== 'end') return;
       worker.state = 'dead';

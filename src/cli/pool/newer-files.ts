@@ -1,12 +1,17 @@
-/** Notices if a spec reads a file that has changed since the command loaded the same spec, so that a worker would get another model. */
+/**
+ * Notices if a spec reads a file that has changed since the command loaded the same spec, so that a
+ * worker would get another model.
+ */
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 
 /**
- * Tracks the files that are read from now on. Call it before the guard is installed, which wraps the same functions.
+ * Tracks the files that are read from now on. Call it before the guard is installed, which wraps
+ * the same functions.
  *
- * @returns A function that tells whether a file that was changed after `sinceMs` has been read since its last call.
+ * @returns A function that tells whether a file that was changed after `sinceMs` has been read
+ *   since its last call.
  */
 export function watchNewerFiles(sinceMs: number): () => boolean {
   const { statSync } = fs;

@@ -74,13 +74,17 @@ export async function startService({
   }
 }
 
-/** @param watchesVariables - Whether the tasks look for variables outside the charts, which loads a file a second time. */
+/**
+ * @param watchesVariables - Whether the tasks look for variables outside the charts, which loads a
+ *   file a second time.
+ */
 async function loadSame(
   { spec, code }: SpecAddress,
   watchesVariables: boolean,
   hasReadNewerFile: () => boolean,
 ): Promise<FoundSpec> {
-  // Reset the record of changed files, because what earlier tasks have read isn't part of this spec.
+  // Reset the record of changed files, because what earlier tasks have read isn't part of this
+  // spec.
   hasReadNewerFile();
   const found = await findSpec(spec, {}, watchesVariables);
   if ((await specAddressOf(found)).code === code && !hasReadNewerFile()) return found;

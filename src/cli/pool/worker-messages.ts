@@ -21,7 +21,10 @@ export interface WorkerSetup {
     | { readonly command: 'docs' };
   /** The value of `--memory-max`. */
   readonly memoryMax: number | undefined;
-  /** Whether the command's own process blocks the side effects of the user's files. A worker always does. */
+  /**
+   * Whether the command's own process blocks the side effects of the user's files. A worker always
+   * does.
+   */
   readonly isGuarded: boolean;
   /** When the command began, in milliseconds since 1970. */
   readonly startedMs: number;

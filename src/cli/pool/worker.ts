@@ -1,4 +1,5 @@
-// A worker of `mutate`, `docs` or `walk`. It reports no error: the command repeats a failed task itself.
+// A worker of `mutate`, `docs` or `walk`. It reports no error: the command repeats a failed task
+// itself.
 import '../load/processes/guarded-child.ts';
 import { isDeepStrictEqual } from 'node:util';
 import { deserialize, serialize } from 'node:v8';

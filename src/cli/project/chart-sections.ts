@@ -19,7 +19,8 @@ export interface PageWithCharts {
 }
 
 /**
- * Fills the sections `chart` and `tables` of a page. If there are several charts, a name follows: `chart participant`.
+ * Fills the sections `chart` and `tables` of a page. If there are several charts, a name follows:
+ * `chart participant`.
  *
  * @param places - The path of the page, and the folder for pictures.
  * @throws FaultlineError `FL601` if a section names no chart, or has no end.
@@ -83,7 +84,10 @@ async function chartsOf(
 
 type ChartsByName = readonly (readonly [name: string, MachineDescription])[];
 
-/** The charts of a protocol with their types and doc comments. Undefined if its file can't be read by itself. */
+/**
+ * The charts of a protocol with their types and doc comments. Undefined if its file can't be read
+ * by itself.
+ */
 async function readTypedCharts({ file, protocol }: FoundSpec): Promise<ChartsByName | undefined> {
   const [contents] = await withTypes(await readFiles([file]), () => true);
   return contents?.protocols.find(({ id }) => id === protocol.id)?.charts;

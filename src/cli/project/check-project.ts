@@ -154,7 +154,10 @@ export function argvFor<Values>(
   });
 }
 
-/** Runs `faultline check` in a process of its own, so that the result is the same as that of the command. It changes nothing. */
+/**
+ * Runs `faultline check` in a process of its own, so that the result is the same as that of the
+ * command. It changes nothing.
+ */
 export async function checkApart(
   spec: string,
   argv: readonly string[],

@@ -29,7 +29,8 @@ export interface DocsSources {
 /**
  * Finds the protocols and machines of specs, files, folders and globs.
  *
- * @throws FaultlineError `FL602` if there are none, and the errors of `findSpec` for a protocol that is named.
+ * @throws FaultlineError `FL602` if there are none, and the errors of `findSpec` for a protocol
+ *   that is named.
  */
 export async function docsSources(
   names: readonly string[],
@@ -101,7 +102,8 @@ export async function docsSources(
 /** Whether a spec is the protocol with this key, which several files may export. */
 function isFoundIn({ file }: FoundSpec, key: string, files: readonly FileContents[]): boolean {
   const contents = files.find(({ path }) => resolve(path) === file);
-  // A file that is only named isn't among those that were read. The key has the place of the declaration.
+  // A file that is only named isn't among those that were read. The key has the place of the
+  // declaration.
   return contents?.protocols.some((one) => one.key === key) ?? key.includes(`\n${file}:`);
 }
 
@@ -114,12 +116,18 @@ export function sameId(first: string, second: string, id: string): FaultlineErro
   );
 }
 
-/** Whether the arguments are a single protocol. Its file then runs without the guard, as for `check`. */
+/**
+ * Whether the arguments are a single protocol. Its file then runs without the guard, as for
+ * `check`.
+ */
 export function isOneProtocol([name = '', ...others]: readonly string[]): boolean {
   return others.length === 0 && !isFolderOrGlob(name, bundledNames()) && mayBeProtocol(name);
 }
 
-/** Whether code has the name `defineProtocol` outside its comments and texts. In doubt it hasn't, and so runs guarded. */
+/**
+ * Whether code has the name `defineProtocol` outside its comments and texts. In doubt it hasn't,
+ * and so runs guarded.
+ */
 function namesDefineProtocol(code: string): boolean {
   try {
     for (const { type, start, end } of tokenizer(code, { ecmaVersion: 'latest' }))

@@ -42,7 +42,10 @@ export interface NamedFile {
   readonly id: string | undefined;
 }
 
-/** The machines that the name of a file stands for: those that it exports or, if there are none, the next best. */
+/**
+ * The machines that the name of a file stands for: those that it exports or, if there are none, the
+ * next best.
+ */
 export function machinesNamed({ contents, id }: NamedFile): readonly ProjectMachine[] {
   const wanted = contents.machines.filter(
     ({ name, title }) => id === undefined || id === name || id === title,
@@ -57,7 +60,10 @@ export function machinesNamed({ contents, id }: NamedFile): readonly ProjectMach
     });
 }
 
-/** The pages about the machines of single files, named by their exports. A page has sections for the machines that its own runs. */
+/**
+ * The pages about the machines of single files, named by their exports. A page has sections for the
+ * machines that its own runs.
+ */
 export function pagesOfFiles(
   files: readonly NamedFile[],
   folder: string,
@@ -108,7 +114,10 @@ function namesById({ title, name, file }: FoundMachine): readonly string[] {
   );
 }
 
-/** Chooses a distinct name for each page. In each round, a page takes its next candidate unless another page wants it too. Case is ignored, as file systems may do. */
+/**
+ * Chooses a distinct name for each page. In each round, a page takes its next candidate unless
+ * another page wants it too. Case is ignored, as file systems may do.
+ */
 function distinctNames(
   choices: readonly (readonly string[])[],
   taken: readonly string[],
@@ -130,7 +139,10 @@ function distinctNames(
   return names as readonly string[];
 }
 
-/** The names for the index page. The second is used if the folder already has an index of the user's. */
+/**
+ * The names for the index page. The second is used if the folder already has an index of the
+ * user's.
+ */
 const indexNames = ['index', 'machines'] as const;
 
 /** What a run of `faultline docs` writes about machines. */
@@ -139,7 +151,10 @@ export interface MachineDocs {
   readonly pages: readonly MachinePage[];
   /** The protocols for the index. Undefined if there is to be no index. */
   readonly indexed: readonly IndexedProtocol[] | undefined;
-  /** Whether all machines of a file are among the pages, by its absolute path. Its other pages are then removed. */
+  /**
+   * Whether all machines of a file are among the pages, by its absolute path. Its other pages are
+   * then removed.
+   */
   readonly isKnown: (file: string) => boolean;
   readonly writes: boolean;
   readonly onProgress: (name: string) => void;
@@ -151,7 +166,8 @@ export interface MachineDocs {
  * @throws FaultlineError `FL604` if a file can't be written, `FL605` if another one is in the way.
  */
 export async function documentMachines(docs: MachineDocs): Promise<readonly PlannedFile[]> {
-  // Entry points of src don't import each other, so this imports the module that docgen provides for commands.
+  // Entry points of src don't import each other, so this imports the module that docgen provides
+  // for commands.
   const docgen = await import('../../docgen/for-commands.ts');
   const { folder, pages, indexed, isKnown, writes } = docs;
   const present = onCommandFiles(() => docgen.presentPages(folder));

@@ -6,7 +6,10 @@ import type { CommandInput } from '../options/options.ts';
 
 const wildcard = /[*?{]/;
 
-/** Whether an argument stands for several files: it is a folder or a glob. A bare word is one only if no spec has its name. */
+/**
+ * Whether an argument stands for several files: it is a folder or a glob. A bare word is one only
+ * if no spec has its name.
+ */
 export function isFolderOrGlob(argument: string, specNames: readonly string[]): boolean {
   if (specNames.includes(argument)) return false;
   if (existsSync(argument)) return statSync(argument).isDirectory();
@@ -14,7 +17,10 @@ export function isFolderOrGlob(argument: string, specNames: readonly string[]): 
   return wildcard.test(argument) && !argument.includes('#');
 }
 
-/** Whether a command names a folder, a glob, or several source files, as when a shell has expanded a glob. */
+/**
+ * Whether a command names a folder, a glob, or several source files, as when a shell has expanded a
+ * glob.
+ */
 export function isProject(given: CommandInput, specNames: readonly string[]): boolean {
   const isFile = (name: string) => sourceFile.test(name) && existsSync(name);
   const areFiles = given.arguments.length > 1 && given.arguments.every(isFile);
@@ -54,7 +60,10 @@ export function sourceFiles(argument: string): SourceFiles {
   return { paths: existsSync(folder) ? filesIn(folder).filter(isWanted) : [], covers };
 }
 
-/** Whether the text of a file names a function that makes a machine or a protocol. Other files are never run. */
+/**
+ * Whether the text of a file names a function that makes a machine or a protocol. Other files are
+ * never run.
+ */
 export function makesCharts(path: string): boolean {
   // Any file in UTF-16 counts, so that it gets an error instead of being skipped.
   return /^\uFFFD{2}|\b(?:createMachine|defineProtocol)\b/.test(decodeText(readFileSync(path)));

@@ -1,4 +1,5 @@
-// The process that draws the machines of some files for the TypeDoc plugin, which can't wait for a promise.
+// The process that draws the machines of some files for the TypeDoc plugin, which can't wait for a
+// promise.
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { json } from 'node:stream/consumers';
@@ -49,7 +50,8 @@ async function partsOf(machine: MachineDescription, level: string): Promise<read
   return [{ picture, alt: `The statechart of ${name.slice('chart-'.length)}` }, tables];
 }
 
-// Blocked attempts go to stderr instead of becoming warnings, on which TypeDoc can be set to fail. The charts are still drawn.
+// Blocked attempts go to stderr instead of becoming warnings, on which TypeDoc can be set to fail.
+// The charts are still drawn.
 reportAttempts((attempt) => writeOut(attemptText(attempt), process.stderr));
 const shown: ShownFile[] = [];
 /** Caches the pictures of each machine, because several files may export the same one. */

@@ -1,6 +1,6 @@
 /**
- * A TypeDoc plugin: each exported machine or protocol gets its chart and tables on its page. To use it, add
- * `"plugin": ["faultline/typedoc"]` to `typedoc.json`. It needs TypeDoc 0.28 or newer.
+ * A TypeDoc plugin: each exported machine or protocol gets its chart and tables on its page. To use
+ * it, add `"plugin": ["faultline/typedoc"]` to `typedoc.json`. It needs TypeDoc 0.28 or newer.
  *
  * @module faultline/typedoc
  */
@@ -8,7 +8,8 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-// An older TypeDoc lacks some names, and importing one of them would fail before `load` can say why.
+// An older TypeDoc lacks some names, and importing one of them would fail before `load` can say
+// why.
 import * as typedoc from 'typedoc';
 import type {
   Application,
@@ -52,7 +53,8 @@ export async function load(app: Application): Promise<void> {
   app.converter.on(Converter.EVENT_CREATE_DECLARATION, (context, reflection) => {
     found.push(...chartedAt(context, reflection));
   });
-  // Add the charts after TypeDoc has resolved the links in comments, so that it doesn't treat the tables as the author's text.
+  // Add the charts after TypeDoc has resolved the links in comments, so that it doesn't treat the
+  // tables as the author's text.
   app.converter.on(
     Converter.EVENT_RESOLVE_END,
     ({ project }) => addCharts(app, project, found.splice(0)),
@@ -61,7 +63,8 @@ export async function load(app: Application): Promise<void> {
   app.renderer.hooks.on('head.end', () =>
     JSX.createElement('style', null, JSX.createElement(JSX.Raw, { html: signatureStyle })),
   );
-  // A phone scales a chart down, so it links to its full size. Not in Markdown: site generators move pictures.
+  // A phone scales a chart down, so it links to its full size. Not in Markdown: site generators
+  // move pictures.
   app.renderer.on(PageEvent.END, (page) => {
     page.contents &&= page.contents.replaceAll(chartImage, '<a href="$1">$&</a>');
   });
@@ -69,7 +72,10 @@ export async function load(app: Application): Promise<void> {
 
 const chartImage = /<img src="([^"]+)" alt="The statechart of [^>]*>/g;
 
-/** A factory's parameters can fill a screen, so a signature above a chart scrolls. TypeDoc lists them again below. */
+/**
+ * A factory's parameters can fill a screen, so a signature above a chart scrolls. TypeDoc lists
+ * them again below.
+ */
 const signatureStyle =
   '.tsd-signature:has(+ * img[src*="media/chart-"]) { max-height: 6em; overflow-y: auto; }';
 
@@ -136,7 +142,10 @@ function addCharts(app: Application, project: ProjectReflection, found: readonly
   }
 }
 
-/** Puts the first picture after the first paragraph of a comment, and everything else after the comment. */
+/**
+ * Puts the first picture after the first paragraph of a comment, and everything else after the
+ * comment.
+ */
 function withChart(
   comment: readonly CommentDisplayPart[],
   { about, parts }: ShownChart,
@@ -177,7 +186,10 @@ function splitSummary(
 /** A type of this many characters fits on one line with the name of its export. */
 const typeLengthMax = 60;
 
-/** Shortens a long type to `StateMachine<…>`. XState infers hundreds of lines, which repeat the chart and its tables. */
+/**
+ * Shortens a long type to `StateMachine<…>`. XState infers hundreds of lines, which repeat the
+ * chart and its tables.
+ */
 function shortenType(type: SomeType | undefined, project: ProjectReflection): void {
   if (type?.type === 'union' || type?.type === 'intersection') {
     for (const member of type.types) shortenType(member, project);

@@ -32,7 +32,10 @@ export interface SeenSteps extends Partial<Pick<SearchResult, 'ending'>> {
   readonly isRandom?: boolean;
 }
 
-/** The steps in which a name was looked for: all of them, all within a bound, those before a violation stopped the search, or those of random runs. */
+/**
+ * The steps in which a name was looked for: all of them, all within a bound, those before a
+ * violation stopped the search, or those of random runs.
+ */
 export type AuditExtent = 'all' | 'bound' | 'until stopped' | 'runs';
 
 /** A sign that a spec checks less than its author thinks, as plain JSON data. */

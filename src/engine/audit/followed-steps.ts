@@ -297,6 +297,9 @@ function steadyText(data: unknown): string {
 /** Matches the results of `Math.random()`. */
 export const randomFractions = /\b0\.\d{9,}/g;
 
-/** Matches times and random ids. A context may contain some, or a random number, from when its module was loaded. */
+/**
+ * Matches times and random ids. A context may contain some, or a random number, from when its
+ * module was loaded.
+ */
 export const timesAndIds =
   /\b(?:\d{12,}|[\da-f]{8}-(?:[\da-f]{4}-){3}[\da-f]{12}|\d{4}-\d\d-\d\dT[\d:.]+Z)|(?<=")[\w-]{21}(?=")/g;

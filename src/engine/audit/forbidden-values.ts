@@ -48,7 +48,8 @@ function changesAnswer(query: Query, changes: readonly ConstantValue[]): boolean
     const actual = chart.context;
     const own = changes.filter(({ of }) => of === chart.id);
     if (own.length === 0 || !isObject(actual)) return chart;
-    // A proxy inspects its target after each read. For the actual context, that would count as a read of all its keys.
+    // A proxy inspects its target after each read. For the actual context, that would count as a
+    // read of all its keys.
     const get = (_: object, name: string): unknown =>
       own.find(({ key }) => key === name)?.value ?? Reflect.get(actual, name);
     const context = new Proxy({}, { get });

@@ -42,7 +42,10 @@ export function contextAt(stateSlots: StateSlots, slot: number, value: number): 
   return monitor.state(value).snapshot.context as FoundContext;
 }
 
-/** The context of a local state, for reading only. Equal parts of consecutive contexts are the same objects. */
+/**
+ * The context of a local state, for reading only. Equal parts of consecutive contexts are the same
+ * objects.
+ */
 export function contextOfLocal(
   stateSlots: StateSlots,
   process: ProcessTable,

@@ -19,8 +19,9 @@ export interface KnownCall {
 }
 
 /**
- * Each distinct call of a chart's code that a search or a walk has made: its steps, including those on ignored events, and the
- * calls of the function `stimuli`. The calls of a property come from `Query.knownCalls`.
+ * Each distinct call of a chart's code that a search or a walk has made: its steps, including those
+ * on ignored events, and the calls of the function `stimuli`. The calls of a property come from
+ * `Query.knownCalls`.
  *
  * Cost: one look at each step. There are far fewer of them than states of the protocol.
  */

@@ -113,7 +113,10 @@ function canEmit({ model }: StateSlots, type: string): boolean {
   );
 }
 
-/** Whether an observation is a violation at once, whatever its fields are. A correct protocol never makes it. */
+/**
+ * Whether an observation is a violation at once, whatever its fields are. A correct protocol never
+ * makes it.
+ */
 function isAlarm({ monitor, repeat }: Watched, type: string): boolean {
   const copies = new MissedKeys();
   const step = repeat(monitor.state(0), { kind: 'event', event: { type } }, copies);
@@ -228,7 +231,8 @@ function absentInHistory(
     const argument = missed[0] as 'state' | 'call';
     const values = () => invocations.map((one) => one[argument]);
     const absent = confirmAbsent(missed, values, kinds);
-    // A sequential object often serves a whole API, and a model uses only some options of its requests.
+    // A sequential object often serves a whole API, and a model uses only some options of its
+    // requests.
     const isOption = argument === 'call' && missed.length > 2 && absent?.similar === undefined;
     if (isOption) return [];
     const judged = absent && { ...absent, mayBeOptional: absent.similar === undefined };

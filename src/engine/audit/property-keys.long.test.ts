@@ -73,7 +73,10 @@ function missingIn(asked: Property, options?: CheckOptions) {
   return refusedIn(protocol, options);
 }
 
-/** The key that a check refuses, with the one that it suggests. A key that is only doubted fails the test. */
+/**
+ * The key that a check refuses, with the one that it suggests. A key that is only doubted fails the
+ * test.
+ */
 function refusedIn(protocol: Protocol, options?: CheckOptions): readonly string[] {
   const result = checkSync(protocol, options);
   const found = /\[FL310\].* reads "(.*?)".* Fix: .*?"(.*?)"/.exec(mistakesIn(result));

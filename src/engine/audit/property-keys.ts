@@ -136,7 +136,10 @@ export class PropertyKeys {
     return [...this.#wanted.values()].some(({ isRequired }) => !isRequired);
   }
 
-  /** The keys that are still missing. A key that is missing in several entries of a table is listed once. */
+  /**
+   * The keys that are still missing. A key that is missing in several entries of a table is listed
+   * once.
+   */
   list(): readonly AbsentName[] {
     const found = new Map<string | null, AbsentName>();
     for (const wanted of this.#wanted.values()) {

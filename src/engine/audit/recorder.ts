@@ -1,7 +1,10 @@
 import { isObject, isPlainObject } from '../../protocol/records.ts';
 import type { View } from '../../protocol/view.ts';
 
-/** The keys that lead to a value, such as `['context', 'log', null, 'term']`. Null stands for any item of a list, a Set or a Map. */
+/**
+ * The keys that lead to a value, such as `['context', 'log', null, 'term']`. Null stands for any
+ * item of a list, a Set or a Map.
+ */
 export type KeyPath = readonly (string | null)[];
 
 /** A value that a function has asked for. */
@@ -16,13 +19,19 @@ export interface RecordedRead {
    * undefined.
    */
   readonly found: boolean;
-  /** `get` reads the value, `has` only tests for its key, and `list` lists the keys of the value, as `Object.keys` does. */
+  /**
+   * `get` reads the value, `has` only tests for its key, and `list` lists the keys of the value, as
+   * `Object.keys` does.
+   */
   readonly how: 'get' | 'has' | 'list';
 }
 
 /** The options of a {@link Recorder}. */
 export interface RecorderOptions {
-  /** Whether an object that occurs in two places stays one object. Its reads count for the place where it was first reached. */
+  /**
+   * Whether an object that occurs in two places stays one object. Its reads count for the place
+   * where it was first reached.
+   */
   readonly keepsIdentity?: boolean;
   /** Whether reads of data are reported only if the key is missing, which is faster. */
   readonly onlyMisses?: boolean;
@@ -31,8 +40,9 @@ export interface RecorderOptions {
 }
 
 /**
- * Wraps the arguments of a user's function, and reports what the function reads from them. Records become proxies. Lists,
- * Sets and Maps become copies with wrapped items, so they are reported as a whole. Instances of classes aren't wrapped.
+ * Wraps the arguments of a user's function, and reports what the function reads from them. Records
+ * become proxies. Lists, Sets and Maps become copies with wrapped items, so they are reported as a
+ * whole. Instances of classes aren't wrapped.
  *
  * Proxies are slow, so a search never uses a recorder.
  */
@@ -59,8 +69,9 @@ export class Recorder {
   }
 
   /**
-   * Wraps the argument of a property. The paths of processes and monitors begin with their ids, and a call is one key:
-   * `['server1', 'matches(leader)']`, `['server1', 'context', 'term']`, `['parameters', 'max']`.
+   * Wraps the argument of a property. The paths of processes and monitors begin with their ids, and
+   * a call is one key: `['server1', 'matches(leader)']`, `['server1', 'context', 'term']`,
+   * `['parameters', 'max']`.
    */
   watchView(view: View): View {
     const watched = this.#methods(view, this.#top, {
@@ -160,7 +171,10 @@ export class Recorder {
   }
 }
 
-/** Spreading an object copies its symbols, so this one tells the copies of a record from all other objects. */
+/**
+ * Spreading an object copies its symbols, so this one tells the copies of a record from all other
+ * objects.
+ */
 const copyMark = Symbol('copy');
 let areCopiesMarked = false;
 
@@ -219,7 +233,10 @@ interface Traps {
   readonly list?: (original: object) => void;
 }
 
-/** Shows an object through a proxy with an empty target. A proxy of a frozen object would have to return the original values. */
+/**
+ * Shows an object through a proxy with an empty target. A proxy of a frozen object would have to
+ * return the original values.
+ */
 class Forwarding implements ProxyHandler<object> {
   readonly #original: object;
   readonly #traps: Traps;

@@ -155,7 +155,10 @@ function isInOwnCode(chart: Chart, field: string, type: string, owners: readonly
   return keyKindsIn(own, () => []).isField(field);
 }
 
-/** The guards and actions of the transitions for a type of event, and the entry actions of their targets. */
+/**
+ * The guards and actions of the transitions for a type of event, and the entry actions of their
+ * targets.
+ */
 function functionsFor(chart: Chart, type: string): readonly object[] {
   const named = (kind: 'guards' | 'actions', given: unknown): unknown => {
     const name: unknown = isObject(given) ? given.type : given;

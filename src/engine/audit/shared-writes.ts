@@ -13,7 +13,8 @@ import { writeTo } from '../functions/outer-variables.ts';
 /**
  * Refuses a variable outside the charts through which some functions could affect others.
  *
- * @param readers - Returns the functions that a check runs. It is called only if a writer changes a variable.
+ * @param readers - Returns the functions that a check runs. It is called only if a writer changes a
+ *   variable.
  * @throws FaultlineError `FL214` if a reader uses a variable that one of the writers changes.
  *
  * Cost: a session of the inspector for each function.

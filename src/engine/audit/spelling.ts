@@ -157,13 +157,18 @@ export function isMisspelling(name: string, meant: string): boolean {
   return isOtherStyle(name, meant) || (name.startsWith(meant.charAt(0)) && isSlip(name, meant));
 }
 
-/** Whether each word of a key occurs in the code or the data of some declarations, such as charts. */
+/**
+ * Whether each word of a key occurs in the code or the data of some declarations, such as charts.
+ */
 export function spellsOut(declarations: unknown, key: string): boolean {
   const words = new Set([...textsIn(declarations)].flatMap(wordsOf));
   return wordsOf(key).every((word) => words.has(word));
 }
 
-/** Whether a chart has an `assign` that may give a key another value than `value`, as `assign({ revoked: true })` does. */
+/**
+ * Whether a chart has an `assign` that may give a key another value than `value`, as
+ * `assign({ revoked: true })` does.
+ */
 export function mayChange(chart: AnyStateMachine, key: string, value: unknown): boolean {
   const changesIn = (code: string) =>
     [...code.matchAll(/[{,]\s*([\w$]+)\s*:\s*([^,}]*)/g)].some(
@@ -173,7 +178,8 @@ export function mayChange(chart: AnyStateMachine, key: string, value: unknown): 
     if (typeof assignment === 'function') return changesIn(sourceText(assignment));
     if (isObject(assignment))
       return Object.hasOwn(assignment, key) && Reflect.get(assignment, key) !== value;
-    // In `enqueueActions`, only the object after each `assign(` counts, and not the payload of a message.
+    // In `enqueueActions`, only the object after each `assign(` counts, and not the payload of a
+    // message.
     const calls = typeof collect === 'function' ? sourceText(collect) : '';
     return (calls.match(/\bassign\([^}]*/g) ?? []).some(changesIn);
   };
@@ -203,7 +209,10 @@ export function unnumbered(key: string): string {
   return key.replaceAll(/\d+/g, '#');
 }
 
-/** Whether two keys differ only in case and separators: `userId` and `user_id`, `user-1` and `user:1`. */
+/**
+ * Whether two keys differ only in case and separators: `userId` and `user_id`, `user-1` and
+ * `user:1`.
+ */
 function isOtherStyle(key: string, other: string): boolean {
   const bare = (text: string) =>
     unnumbered(text)

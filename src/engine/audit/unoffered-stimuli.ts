@@ -37,12 +37,14 @@ interface MissingKey {
 }
 
 /**
- * Finds the functions `stimuli` that never offered an event, and those that read a key that never exists. Without types, a
- * misspelled key is just undefined, and a search skips the choices that depend on it.
+ * Finds the functions `stimuli` that never offered an event, and those that read a key that never
+ * exists. Without types, a misspelled key is just undefined, and a search skips the choices that
+ * depend on it.
  *
  * @param refuses - Whether to throw FaultlineError `FL310` for a key that can never exist.
  *
- * Cost: one more call of the function in each local state, or in a sample of them: see {@link statesToRead}.
+ * Cost: one more call of the function in each local state, or in a sample of them: see
+ * {@link statesToRead}.
  */
 export function findUnofferedStimuli(
   stateSlots: StateSlots,

@@ -140,7 +140,10 @@ function messageLists({ messageTable }: StateSlots): ReadonlyMap<string, readonl
 /** A property is called again until it has read this many values. That takes about 20 ms. */
 const readsMax = 8000;
 
-/** Whether random runs may just not have reached the step that sets a key, sends a message or emits an observation. */
+/**
+ * Whether random runs may just not have reached the step that sets a key, sends a message or emits
+ * an observation.
+ */
 function mayComeLater({ processes, monitors }: StateSlots, absent: AbsentName): boolean {
   const { kind, name, of, nearest: closest, isMessage } = absent;
   const isInCharts = (tables: readonly ChartTable[]) =>

@@ -3,8 +3,9 @@ import type { SearchResult } from '../verdict/verdict.ts';
 import type { Model } from '../../protocol/model.ts';
 
 /**
- * Watches the variables outside the charts during a search. In production, each process has its own variables. In a check,
- * all processes share them, and they aren't part of any state. Reading them needs Node: see `testing/closures/shared-variables.ts`.
+ * Watches the variables outside the charts during a search. In production, each process has its own
+ * variables. In a check, all processes share them, and they aren't part of any state. Reading them
+ * needs Node: see `testing/closures/shared-variables.ts`.
  */
 export interface VariableAudit {
   /** Records the values of the variables before a model is searched. */
@@ -20,7 +21,10 @@ export interface VariableWatch {
    * @throws FaultlineError `FL214` if a step does something else in a fresh copy of the modules.
    */
   end(searched: WatchedSearch): VariableFindings | Promise<VariableFindings>;
-  /** Restores the settings that the watch has changed. Call it after `end`, and also if the search throws. */
+  /**
+   * Restores the settings that the watch has changed. Call it after `end`, and also if the search
+   * throws.
+   */
   close(): void;
 }
 
@@ -42,6 +46,8 @@ export interface VariableFindings {
   readonly assumed: readonly string[];
   /** The variables whose changes would go unnoticed without a fresh copy of the modules. */
   readonly unseen: readonly string[];
-  /** The files of the protocol that read a clock or a source of random values while they are loaded. */
+  /**
+   * The files of the protocol that read a clock or a source of random values while they are loaded.
+   */
   readonly unsteadyFiles: readonly string[];
 }

@@ -67,7 +67,8 @@ export function canBeInEvent(model: Model, key: string, types: readonly string[]
 /**
  * Whether a record inside a value can have a key.
  *
- * @param known - The keys that the record has had. If a context or an event has one of them, the record may be its copy.
+ * @param known - The keys that the record has had. If a context or an event has one of them, the
+ *   record may be its copy.
  */
 export function canBeInValue(
   model: Model,
@@ -97,7 +98,10 @@ export function isWritten(model: Model, name: string): boolean {
   return allShapes(model).some((shape) => has(shape, name));
 }
 
-/** Whether a node is an operand of `===` or a similar operator, and isn't compared with the result of `typeof`. */
+/**
+ * Whether a node is an operand of `===` or a similar operator, and isn't compared with the result
+ * of `typeof`.
+ */
 export function isCompared(parsed: ParsedFunction, node: SyntaxNode): boolean {
   const parent = parsed.parentOf(node);
   if (parent?.type !== 'BinaryExpression' || !/^[!=]==?$/.test(parent.operator)) return false;

@@ -179,10 +179,12 @@ interface Border {
 const statesPerPart = 512;
 
 /**
- * Finds the deadlocks that a search misses because it doesn't expand them: states outside the constraint, and those at the
- * maximum depth. Those with shorter paths come first. It yields undefined to pause.
+ * Finds the deadlocks that a search misses because it doesn't expand them: states outside the
+ * constraint, and those at the maximum depth. Those with shorter paths come first. It yields
+ * undefined to pause.
  *
- * Cost: at most one expansion of each of these states and, with a constraint, one more of each stored state.
+ * Cost: at most one expansion of each of these states and, with a constraint, one more of each
+ * stored state.
  */
 function* deadlocksAt(
   { outside, expandedEnd, end }: Border,

@@ -235,7 +235,9 @@ function isDeadlocked(edges: Edges, start: number, roleOf: RoleOf): boolean {
   return true;
 }
 
-/** The length of the shortest paths from 0 to a wanted state, and the fewest faults on any of them. */
+/**
+ * The length of the shortest paths from 0 to a wanted state, and the fewest faults on any of them.
+ */
 function nearest(edges: Edges, isWanted: readonly boolean[], roleOf: RoleOf) {
   const known = new Set<number>();
   let level = new Map([[0, 0]]);
@@ -474,7 +476,9 @@ function floydWarshall(edges: readonly (readonly number[])[]): number[][] {
   return distances;
 }
 
-/** Filters a batch of states of one word, each its own hash. The parent of each state is its place. */
+/**
+ * Filters a batch of states of one word, each its own hash. The parent of each state is its place.
+ */
 function filtered(recent: RecentStates, states: readonly number[], first = 0) {
   const batch = new Successors(memory);
   for (const [place, state] of states.entries()) {

@@ -32,8 +32,8 @@ export interface Limits {
 }
 
 /**
- * Why a search ended. `complete` means that every reachable state within the depth and the constraint was
- * found.
+ * Why a search ended. `complete` means that every reachable state within the depth and the
+ * constraint was found.
  */
 export type Ending = 'complete' | 'stopped' | 'statesMax' | 'bytesMax';
 
@@ -44,7 +44,8 @@ export interface Progress {
   /** The number of states found but not yet expanded. */
   readonly frontier: number;
   /**
-   * The number of states on the longest of all shortest paths, including the initial state, as in TLC.
+   * The number of states on the longest of all shortest paths, including the initial state, as in
+   * TLC.
    */
   readonly depth: number;
   readonly bytes: number;
@@ -55,18 +56,21 @@ export interface Progress {
 /**
  * Visits every reachable state in breadth-first order, so that each finding has a shortest path.
  *
- * The search expands a batch of states into a buffer, removes recently visited states, and inserts the rest
- * in order. The loops are short, so that the processor can overlap waits for memory. The result is the same
- * as when states are expanded one by one.
+ * The search expands a batch of states into a buffer, removes recently visited states, and inserts
+ * the rest in order. The loops are short, so that the processor can overlap waits for memory. The
+ * result is the same as when states are expanded one by one.
  *
- * The store is also the queue. It numbers states in the order in which they are found, so a state is never nearer to
- * the start than one with a smaller index. Between batches, the states before `#next` are expanded, and the states before
- * `#checked` have been tested. A batch never spans two levels, so the first finding of each check has the least depth.
- * A limit can end the search inside a batch; a saved search then repeats that batch from `#beforeBatch`.
+ * The store is also the queue. It numbers states in the order in which they are found, so a state
+ * is never nearer to the start than one with a smaller index. Between batches, the states before
+ * `#next` are expanded, and the states before `#checked` have been tested. A batch never spans two
+ * levels, so the first finding of each check has the least depth. A limit can end the search inside
+ * a batch; a saved search then repeats that batch from `#beforeBatch`.
  *
- * With a `CostOrder`, the search is breadth-first only within each bound, and its paths may be longer: see `CheapestFirst`.
+ * With a `CostOrder`, the search is breadth-first only within each bound, and its paths may be
+ * longer: see `CheapestFirst`.
  *
- * Cost: one probe of the store for each generated state, and `StateStore` bytes for each distinct state.
+ * Cost: one probe of the store for each generated state, and `StateStore` bytes for each distinct
+ * state.
  * Source: Holzmann, "Explicit-State Model Checking", Handbook of Model Checking, 2018, ch. 5.
  */
 export class BreadthFirst {
@@ -165,8 +169,8 @@ export class BreadthFirst {
   /**
    * Continues until about this many more states have been expanded, or the search ends.
    *
-   * @param isPauseDue - Asked after slow work on a state. If so, the search returns at once, and the next call continues
-   * the batch. Pauses don't change the result.
+   * @param isPauseDue - Asked after slow work on a state. If so, the search returns at once, and
+   *   the next call continues the batch. Pauses don't change the result.
    * @returns Whether there is more to do.
    */
   advance(states: number, isPauseDue?: () => boolean): boolean {
@@ -223,7 +227,10 @@ export class BreadthFirst {
     return this.#deadlocks.count;
   }
 
-  /** Whether states beyond the bounds were tested for deadlocks. The tables then have steps that the search hasn't taken. */
+  /**
+   * Whether states beyond the bounds were tested for deadlocks. The tables then have steps that the
+   * search hasn't taken.
+   */
   get hasProbedBorder(): boolean {
     return this.#deadlocks.hasProbedBorder;
   }

@@ -45,8 +45,8 @@ export interface Finding {
   /** The index of the check. */
   readonly check: number;
   /**
-   * The index of the found state. If there are `slots`, the index of the state before it, or -1 for an
-   * initial state.
+   * The index of the found state. If there are `slots`, the index of the state before it, or -1 for
+   * an initial state.
    */
   readonly from: number;
   /** The slots of the found state if it isn't stored, or if it is the end of a found step. */

@@ -1,13 +1,18 @@
 import type { StateStore } from './state-store.ts';
 import { Successors, type TransitionSystem } from './transition-system.ts';
 
-/** A system, and the states that a search has found. The expanded ones come first, and the initial ones before all others. */
+/**
+ * A system, and the states that a search has found. The expanded ones come first, and the initial
+ * ones before all others.
+ */
 export interface Explored {
   readonly system: TransitionSystem;
   readonly store: StateStore;
   readonly expandedCount: number;
   readonly initialCount: number;
-  /** If present, a search for cycles treats the states from this index on as if they weren't stored. */
+  /**
+   * If present, a search for cycles treats the states from this index on as if they weren't stored.
+   */
   readonly stateCount?: number;
   /** If present, a search for cycles merges some of the stored states. */
   readonly merged?: {
@@ -33,7 +38,8 @@ export interface ExpandedState {
 }
 
 /**
- * Visits the states that a search has expanded, or some of them. Their steps come from tables, so the layout doesn't change.
+ * Visits the states that a search has expanded, or some of them. Their steps come from tables, so
+ * the layout doesn't change.
  *
  * Cost: one expansion of each state.
  */

@@ -12,9 +12,15 @@ export interface GraphSearch<Node> {
    * because the goal may be the step that leads to the node.
    */
   readonly isGoal?: (node: Node, isNew: boolean) => boolean;
-  /** Whether to keep a new node, given the number of kept ones. A rejected node can be found again. Default: true. */
+  /**
+   * Whether to keep a new node, given the number of kept ones. A rejected node can be found again.
+   * Default: true.
+   */
   readonly isKept?: (node: Node, count: number) => boolean;
-  /** Whether to give up, given the number of kept nodes. It is asked after each expansion. Default: false. */
+  /**
+   * Whether to give up, given the number of kept nodes. It is asked after each expansion. Default:
+   * false.
+   */
   readonly isOverLimit?: (count: number) => boolean;
 }
 
@@ -31,7 +37,8 @@ export interface SearchedGraph<Node> {
 const nodesPerSlice = 200;
 
 /**
- * Searches a small graph breadth first. For the state space of a check, use `BreadthFirst`, which packs its states.
+ * Searches a small graph breadth first. For the state space of a check, use `BreadthFirst`, which
+ * packs its states.
  *
  * Cost: one key per edge, and memory for every kept node.
  */

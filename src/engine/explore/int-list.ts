@@ -1,6 +1,8 @@
 import { longer } from './transition-system.ts';
 
-/** A list of 32-bit integers that grows. Unlike an array, it costs the garbage collector nothing. */
+/**
+ * A list of 32-bit integers that grows. Unlike an array, it costs the garbage collector nothing.
+ */
 export class IntList {
   length = 0;
   #cells = new Int32Array(16);

@@ -1,12 +1,20 @@
 import { remainingStates, trendLevels, type RemainingStates } from './remaining-states.ts';
 
-/** The levels of a breadth-first search: a level has the states whose shortest paths have the same length. */
+/**
+ * The levels of a breadth-first search: a level has the states whose shortest paths have the same
+ * length.
+ */
 export class Levels {
-  /** The number of states on a shortest path to the current level. 0 before the search has begun. */
+  /**
+   * The number of states on a shortest path to the current level. 0 before the search has begun.
+   */
   depth = 0;
   /** The index of the first state in each level. */
   readonly starts: number[] = [0];
-  /** The index after the last state of the current level. The states that follow belong to the next one. */
+  /**
+   * The index after the last state of the current level. The states that follow belong to the next
+   * one.
+   */
   end = 0;
   /** The estimated number of states beyond the current level. */
   #estimate: RemainingStates | undefined;

@@ -89,8 +89,9 @@ export class PairMap {
 }
 
 /**
- * The position of a pair in a table, or of the empty entry where it belongs. An entry is three integers: `first` + 1, or
- * 0 when empty; `second`; the target. The kernel looks in the same places.
+ * The position of a pair in a table, or of the empty entry where it belongs. An entry is three
+ * integers: `first` + 1, or 0 when empty; `second`; the target. The kernel looks in the same
+ * places.
  */
 export function findPair(entries: Int32Array, first: number, second: number): number {
   const mask = entries.length / 3 - 1;

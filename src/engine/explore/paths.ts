@@ -14,7 +14,8 @@ export interface SearchedLevels extends Explored {
 /**
  * The states on a shortest path to a stored state, from an initial state on.
  *
- * Cost: nothing if the store has parents. Otherwise up to one more expansion of each state in the previous levels.
+ * Cost: nothing if the store has parents. Otherwise up to one more expansion of each state in the
+ * previous levels.
  */
 export function storedPathTo(search: SearchedLevels, end: number): readonly number[] {
   const { store } = search;
@@ -44,11 +45,11 @@ function firstParent(search: SearchedLevels, child: number): number {
 }
 
 /**
- * Chooses the wanted state in the level of `found` whose shortest path needs the fewest faults, and stores that
- * path as its parents. The first state wins a tie.
+ * Chooses the wanted state in the level of `found` whose shortest path needs the fewest faults, and
+ * stores that path as its parents. The first state wins a tie.
  *
- * Cost: nothing if the path to `found` has no fault. Otherwise one more expansion of each state in the
- * previous levels, and 8 bytes per state.
+ * Cost: nothing if the path to `found` has no fault. Otherwise one more expansion of each state in
+ * the previous levels, and 8 bytes per state.
  *
  * @param found - The first wanted state of the level.
  * @returns The chosen state.
@@ -89,7 +90,10 @@ function hasFault(search: SearchedLevels, found: number): boolean {
   return false;
 }
 
-/** For each state, the minimum number of faults on a shortest path to it, and its parent on that path. */
+/**
+ * For each state, the minimum number of faults on a shortest path to it, and its parent on that
+ * path.
+ */
 function fewestFaults(search: SearchedLevels) {
   const { system, store, levels } = search;
   const faults = new Int32Array(levels.at(-1)!).fill(2 ** 31 - 1).fill(0, 0, levels[1]);

@@ -11,7 +11,9 @@ export type Pausable<Result, Report = Pause> = Generator<Report, Result, undefin
  */
 export type Pause = 'in slice' | undefined;
 
-/** Whether a loop over steps or states pauses after this one. 64 steps take 2 to 20 milliseconds. */
+/**
+ * Whether a loop over steps or states pauses after this one. 64 steps take 2 to 20 milliseconds.
+ */
 export function pausesAfter(index: number): boolean {
   return index % 64 === 63;
 }

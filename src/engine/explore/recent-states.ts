@@ -10,8 +10,8 @@ const recentCount = 2 ** 16;
 /**
  * A cache of recently visited states, with one entry for each value of the hash's low bits.
  *
- * Most successors were also successors of a nearby state in the queue. Finding them here avoids waiting for
- * memory and leaves few probes for the store.
+ * Most successors were also successors of a nearby state in the queue. Finding them here avoids
+ * waiting for memory and leaves few probes for the store.
  *
  * Cost: 1 MiB for states of four words, and a few instructions for each state.
  */

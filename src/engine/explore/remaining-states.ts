@@ -24,9 +24,9 @@ const levelSizeMin = 10;
 /**
  * Estimates how many states the following levels of a breadth-first search have.
  *
- * The factor from each level to the next usually declines steadily, so that the logarithms of the sizes form a
- * parabola. Trends over several numbers of levels give a range, which is doubled in both directions: this contained
- * the true number in the bundled protocols that were tried.
+ * The factor from each level to the next usually declines steadily, so that the logarithms of the
+ * sizes form a parabola. Trends over several numbers of levels give a range, which is doubled in
+ * both directions: this contained the true number in the bundled protocols that were tried.
  *
  * @param sizes - The number of states in each level so far.
  * @returns Undefined for a search with few or very small levels.

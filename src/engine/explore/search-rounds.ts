@@ -15,7 +15,10 @@ export interface SearchedRound {
   readonly constrained: number;
 }
 
-/** Decides which parts of a search several threads expand together. The result is the same as with one. */
+/**
+ * Decides which parts of a search several threads expand together. The result is the same as with
+ * one.
+ */
 export class SearchRounds {
   readonly #workers: Workers;
   readonly #expander: Expander;

@@ -12,7 +12,9 @@ export interface BatchStart extends Pick<
   readonly findingCount: number;
 }
 
-/** Takes snapshots of a search. Each one reads only the states that were found since the last one. */
+/**
+ * Takes snapshots of a search. Each one reads only the states that were found since the last one.
+ */
 export class Snapshots {
   /** The sum of the hashes of the first `count` states. */
   #hashed = { count: 0, sum: 0 };

@@ -251,13 +251,18 @@ export class StateStore {
     this.#add(address, batch.hashes[item]!, batch.parents[item]!, batch.origins[item]!);
   }
 
-  /** For each state of a batch, writes its index into `indices`, or -1 if it hasn't been visited. */
+  /**
+   * For each state of a batch, writes its index into `indices`, or -1 if it hasn't been visited.
+   */
   indicesOf(batch: Successors): void {
     this.readAhead(batch);
     this.#memory.kernel.findAll(batch.address, this.address, batch.count);
   }
 
-  /** For each step in a buffer, writes the index of the state after it into `indices`, or -1 if no cycle contains the step. */
+  /**
+   * For each step in a buffer, writes the index of the state after it into `indices`, or -1 if no
+   * cycle contains the step.
+   */
   findRecurring(steps: Successors, recurrence?: Recurrence): void {
     const memory = this.#memory;
     const [actions, components] = recurrence
@@ -427,7 +432,10 @@ export class StateStore {
   }
 }
 
-/** Writes packed states in another layout, which may have more slots. It moves one slot of all states at a time. */
+/**
+ * Writes packed states in another layout, which may have more slots. It moves one slot of all
+ * states at a time.
+ */
 function repack(from: Int32Array, old: StateLayout, to: Int32Array, layout: StateLayout): void {
   const { wordCount } = layout;
   const end = (from.length / old.wordCount) * wordCount;

@@ -12,7 +12,10 @@ export interface Constraint extends Stored {
   readonly includes: StateTest;
 }
 
-/** The checks and the constraint of a search. It stores their results for the kernel and for other threads: see `TestTable`. */
+/**
+ * The checks and the constraint of a search. It stores their results for the kernel and for other
+ * threads: see `TestTable`.
+ */
 export class StoredChecks extends Checker {
   readonly constraint: Constraint | undefined;
   /** The number of states and steps for which the tests have run. */

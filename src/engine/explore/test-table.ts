@@ -122,7 +122,10 @@ export class TestTable {
     this.#fields = system.memory.allocate(16);
   }
 
-  /** Where the kernel finds the results, or 0 if there are none. Read this before each call of the kernel. */
+  /**
+   * Where the kernel finds the results, or 0 if there are none. Read this before each call of the
+   * kernel.
+   */
   get address(): number {
     this.#update();
     return this.#codes === undefined ? 0 : this.#system.memory.addressOf(this.#fields);

@@ -174,7 +174,8 @@ export interface StateLayout extends Packing {
 }
 
 /**
- * A transition system whose states are a few 32-bit words. This is all that a search knows about a protocol.
+ * A transition system whose states are a few 32-bit words. This is all that a search knows about a
+ * protocol.
  */
 export interface TransitionSystem {
   /** Contains the tables from which states get their hashes, and the stored states. */
@@ -208,21 +209,25 @@ export interface TransitionSystem {
    */
   readonly computed?: number;
   /**
-   * Whether `expand` throws {@link NotComputed} instead of computing something for the first time. The processes of a
-   * distributed search compute everything in the same order, so that all assign the same numbers.
+   * Whether `expand` throws {@link NotComputed} instead of computing something for the first time.
+   * The processes of a distributed search compute everything in the same order, so that all assign
+   * the same numbers.
    */
   isFrozen?: boolean;
   /** Whether a table entry has been computed. */
   isComputed?(missing: Missing): boolean;
-  /** Computes what `represent` and the checks can need while the system is frozen. Called before it is frozen. */
+  /**
+   * Computes what `represent` and the checks can need while the system is frozen. Called before it
+   * is frozen.
+   */
   settle?(): void;
   /** The hash of the state at `offset`. It doesn't depend on the layout. */
   hashOf(words: Int32Array, offset: number): number;
   /** Writes the initial states. */
   initial(sink: Successors): void;
   /**
-   * Writes the successors of the state at `offset`, always in the same order. If `layout` has changed on
-   * return, the result is invalid and you must call it again.
+   * Writes the successors of the state at `offset`, always in the same order. If `layout` has
+   * changed on return, the result is invalid and you must call it again.
    */
   expand(words: Int32Array, offset: number, sink: Successors): void;
   /**
@@ -264,7 +269,8 @@ export class NotComputed extends Error {
 }
 
 /**
- * Whether an action makes progress, repairs a fault or is a fault. Only progress prevents a deadlock.
+ * Whether an action makes progress, repairs a fault or is a fault. Only progress prevents a
+ * deadlock.
  */
 export type ActionRole = 'progress' | 'repair' | 'fault';
 
@@ -285,7 +291,8 @@ export function slotsAt(layout: StateLayout, words: Int32Array, offset: number):
 }
 
 /**
- * Replaces the contents of a buffer by the successors of the state with these slots, in the layout of the system.
+ * Replaces the contents of a buffer by the successors of the state with these slots, in the layout
+ * of the system.
  *
  * @returns The state, packed.
  */
@@ -324,10 +331,12 @@ export function longer(array: Int32Array<ArrayBuffer>, needed: number): Int32Arr
 const knownMax = 2 ** 16;
 
 /**
- * Decides whether a state is deadlocked: neither it nor any state that repairs alone can reach enables an
- * action that makes progress. An enabled fault doesn't prevent a deadlock, whatever it would enable in turn.
+ * Decides whether a state is deadlocked: neither it nor any state that repairs alone can reach
+ * enables an action that makes progress. An enabled fault doesn't prevent a deadlock, whatever it
+ * would enable in turn.
  *
- * If the system doesn't define the roles of its actions, a state is deadlocked if no action is enabled.
+ * If the system doesn't define the roles of its actions, a state is deadlocked if no action is
+ * enabled.
  *
  * Cost: one lookup for most states. Otherwise one expansion of each state that repairs can reach.
  */
@@ -339,7 +348,8 @@ export class Deadlocks {
    */
   readonly #roles: ActionRole[] = [];
   /**
-   * The slots of known deadlocked states, as text. Searches usually reach the repaired states first.
+   * The slots of known deadlocked states, as text. Searches usually reach the repaired states
+   * first.
    */
   readonly #known = new Set<string>();
 
@@ -411,7 +421,10 @@ export class Deadlocks {
   }
 }
 
-/** Tells which steps between different states may be on a cycle. The arrays are in the system's memory. */
+/**
+ * Tells which steps between different states may be on a cycle. The arrays are in the system's
+ * memory.
+ */
 export interface Recurrence {
   /** For each action, 1 if a step with it may be on a cycle. */
   readonly actions: Int32Array;

@@ -24,7 +24,10 @@ export interface WorkerThread {
 
 /** When threads start, and how work is divided among them. */
 export interface RoundShape {
-  /** The number of states that a thread takes at once. Neighbors share successors, so larger chunks find fewer duplicates. */
+  /**
+   * The number of states that a thread takes at once. Neighbors share successors, so larger chunks
+   * find fewer duplicates.
+   */
   readonly chunkStates: number;
   /** The maximum number of chunks in a round. */
   readonly chunksMax: number;

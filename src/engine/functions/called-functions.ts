@@ -1,4 +1,7 @@
-/** Finds the helpers and constants that a function uses. That needs Node's inspector, so in a browser there are none. */
+/**
+ * Finds the helpers and constants that a function uses. That needs Node's inspector, so in a
+ * browser there are none.
+ */
 import { memoize } from '../../base/maps.ts';
 import { isProxy, variablesAround } from './function-internals.ts';
 import { keyOf, parseFunction, type SyntaxNode } from './function-source.ts';

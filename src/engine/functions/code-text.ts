@@ -34,7 +34,10 @@ export function codeText(code: (...args: never[]) => unknown): CodeText | undefi
   return known.get(code);
 }
 
-/** Like {@link codeText}, but the text is empty unless the function is one short expression. A picture shows no other code. */
+/**
+ * Like {@link codeText}, but the text is empty unless the function is one short expression. A
+ * picture shows no other code.
+ */
 export function shortExpression(code: (...args: never[]) => unknown): CodeText | undefined {
   const read = codeText(code);
   const root = parseFunction(code)?.root;
@@ -78,7 +81,10 @@ function withWrittenText(compiled: string): CodeText | undefined {
   return read;
 }
 
-/** The text of a function in TypeScript, with the author's spelling and spaces. Other code may follow it. */
+/**
+ * The text of a function in TypeScript, with the author's spelling and spaces. Other code may
+ * follow it.
+ */
 export function writtenText(source: string): string | undefined {
   const { said, more } = firstStatementOf(tokensOf(source)) ?? {};
   if (said === undefined) return undefined;
@@ -147,7 +153,10 @@ const pieces =
 
 const regularExpression = /\/(?![/*])(?:\\.|\[(?:\\.|[^\]\\\n])*\]|[^/\\[\n])+\/[a-z]*/y;
 
-/** Splits source code, and leaves out comments. A template and a regular expression count as strings. */
+/**
+ * Splits source code, and leaves out comments. A template and a regular expression count as
+ * strings.
+ */
 function tokensOf(source: string): readonly Token[] {
   const tokens: Token[] = [];
   let isFirst = false;
@@ -181,7 +190,10 @@ function tokenOf(text: string, groups: Readonly<Record<string, string | undefine
   return { kind: groups.name === undefined ? 'sign' : 'name', text } as const;
 }
 
-/** Leaves out what compilers add: `(0, import_ids.next)(x)` is `next(x)`, and `(event).id` is `event.id`. */
+/**
+ * Leaves out what compilers add: `(0, import_ids.next)(x)` is `next(x)`, and `(event).id` is
+ * `event.id`.
+ */
 function plainTokens(tokens: readonly Token[]): readonly Token[] {
   const plain: Token[] = [];
   for (let at = 0; at < tokens.length; at += 1) {
@@ -273,7 +285,10 @@ const keywords = new Set(
   'await case delete else if in instanceof new of return throw typeof void yield'.split(' '),
 );
 
-/** The index of the bracket that closes the one at an index; that index itself when there is no bracket. */
+/**
+ * The index of the bracket that closes the one at an index; that index itself when there is no
+ * bracket.
+ */
 function closingOf(tokens: readonly Token[], open: number): number {
   let depth = 0;
   for (let at = open; at < tokens.length; at += 1) {

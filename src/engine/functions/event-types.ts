@@ -27,9 +27,11 @@ interface EventTypes {
 }
 
 /**
- * Lists the event types of a machine. A wildcard gets the declared types that it matches, or guesses if there are none.
+ * Lists the event types of a machine. A wildcard gets the declared types that it matches, or
+ * guesses if there are none.
  *
- * @param declared - The declared event types. `key.*` stands for a type that allows any text after `key.`.
+ * @param declared - The declared event types. `key.*` stands for a type that allows any text after
+ *   `key.`.
  */
 export function eventTypesOf(
   machine: AnyStateMachine,

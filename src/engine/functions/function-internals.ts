@@ -5,7 +5,10 @@
 import { memoize } from '../../base/maps.ts';
 import { sourceText } from './function-source.ts';
 
-/** What this file needs from Node. It imports no module of Node, so that it also loads and compiles for a browser. */
+/**
+ * What this file needs from Node. It imports no module of Node, so that it also loads and compiles
+ * for a browser.
+ */
 declare const process: {
   getBuiltinModule(name: 'node:inspector'): { Session: new () => Session };
   getBuiltinModule(name: 'node:url'): { fileURLToPath(url: string): string };
@@ -29,7 +32,10 @@ interface SourceMap {
   findEntry(line: number, column: number): { originalSource?: string; originalLine?: number };
 }
 
-/** The variables in the innermost scope around a function. For one at the top level, they are those of its module. */
+/**
+ * The variables in the innermost scope around a function. For one at the top level, they are those
+ * of its module.
+ */
 export function moduleScope(code: object): readonly (readonly [string, unknown])[] {
   const [scope = {}] = inspect(code, ({ scopes }) => scopes());
   return variablesIn([scope], Object.keys(scope)).map(({ name, value }) => [
@@ -100,7 +106,8 @@ export function lineOfFunction(code: object): number | undefined {
 }
 
 /**
- * The file and the line of a place in a function, such as `lease.ts:12`. Follows a source map in the script.
+ * The file and the line of a place in a function, such as `lease.ts:12`. Follows a source map in
+ * the script.
  *
  * @param offset - The index of a character in the text of the function.
  */

@@ -12,10 +12,11 @@ import { isMachine, ownCodeFields } from '../xstate.ts';
 export type SyntaxNode = AnyNode;
 
 /**
- * Parses the source code of a function or a class. The engine reads the code of users' functions only through this module.
+ * Parses the source code of a function or a class. The engine reads the code of users' functions
+ * only through this module.
  *
- * @returns Undefined for any other value, for a native or bound function, and for syntax that the parser doesn't know.
- * Callers must then assume that the function may do anything.
+ * @returns Undefined for any other value, for a native or bound function, and for syntax that the
+ *   parser doesn't know. Callers must then assume that the function may do anything.
  *
  * Cost: each text is parsed once.
  */
@@ -39,7 +40,10 @@ export function parseStatements(code: string): readonly SyntaxNode[] {
   return parse(code, { ecmaVersion: 'latest', sourceType: 'module' }).body;
 }
 
-/** The source code of a function, for labels and fingerprints. To find out what it does, use {@link parseFunction}. */
+/**
+ * The source code of a function, for labels and fingerprints. To find out what it does, use
+ * {@link parseFunction}.
+ */
 export function sourceText(code: object): string {
   return Function.prototype.toString.call(code);
 }
@@ -67,7 +71,9 @@ export function mayContain(
   return parseFunction(code)?.nodes.some(test) ?? true;
 }
 
-/** Whether a function in a configuration may have a node that passes a test: see {@link mayContain}. */
+/**
+ * Whether a function in a configuration may have a node that passes a test: see {@link mayContain}.
+ */
 export function hasCode(
   config: unknown,
   words: readonly string[],
@@ -83,14 +89,20 @@ export function hasCode(
   );
 }
 
-/** False only if a function assigns to nothing, and calls none of the methods that change a list, a Set or a Map. */
+/**
+ * False only if a function assigns to nothing, and calls none of the methods that change a list, a
+ * Set or a Map.
+ */
 export function mayWrite(code: object): boolean {
   const writes =
     /\+\+|--|(?<![=!])=(?![=>])|\b(?:push|pop|(?:un)?shift|splice|add|set|delete|clear|getOrInsert\w*)\b/;
   return writes.test(sourceText(code));
 }
 
-/** The name of the first parameter. Undefined if it is destructured, has a default value, or is missing. */
+/**
+ * The name of the first parameter. Undefined if it is destructured, has a default value, or is
+ * missing.
+ */
 export function firstParameterName(code: object): string | undefined {
   // A fast path that avoids parsing. Every check asks this about every function, and most begin
   // with `({ context })`.
@@ -138,7 +150,10 @@ function parseAnyForm(text: string): ParsedFunction | undefined {
   return undefined;
 }
 
-/** How an expression gets its value from an argument: `event.to` in `({ event }) => …` is argument 0, `event`, `to`. */
+/**
+ * How an expression gets its value from an argument: `event.to` in `({ event }) => …` is argument
+ * 0, `event`, `to`.
+ */
 export interface ArgumentPath {
   readonly index: number;
   /** The keys that lead from the argument to the value. A computed key is undefined. */
@@ -232,8 +247,8 @@ export class ParsedFunction {
   }
 
   /**
-   * Follows an expression back to an argument, through members, destructuring and the initial values of variables.
-   * Undefined if it doesn't lead to one.
+   * Follows an expression back to an argument, through members, destructuring and the initial
+   * values of variables. Undefined if it doesn't lead to one.
    */
   pathOf(node: SyntaxNode, followed: readonly Binding[] = []): ArgumentPath | undefined {
     const value = unwrap(node);
@@ -376,7 +391,10 @@ export function stringIn(node: SyntaxNode): string | undefined {
   return node.quasis[0]!.value.cooked ?? undefined;
 }
 
-/** The key in `a.key`, `a['key']` or `{ key: value }`. Undefined if it is computed, and for other nodes. */
+/**
+ * The key in `a.key`, `a['key']` or `{ key: value }`. Undefined if it is computed, and for other
+ * nodes.
+ */
 export function keyOf(node: SyntaxNode): string | undefined {
   if (node.type !== 'MemberExpression' && node.type !== 'Property') return undefined;
   const key = node.type === 'Property' ? node.key : node.property;
@@ -384,7 +402,10 @@ export function keyOf(node: SyntaxNode): string | undefined {
   return key.type === 'Identifier' && !node.computed ? key.name : stringIn(key);
 }
 
-/** Whether an expression is a variable or a member with one of these names. Bundlers number variables: `assign2`. */
+/**
+ * Whether an expression is a variable or a member with one of these names. Bundlers number
+ * variables: `assign2`.
+ */
 export function refersTo(node: SyntaxNode, ...names: readonly string[]): boolean {
   const value = unwrap(node);
   if (value.type === 'Identifier') return names.includes(value.name.replace(/\d+$/, ''));

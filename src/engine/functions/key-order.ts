@@ -15,9 +15,10 @@ import { isOwnType, ownCodeFields } from '../xstate.ts';
 /**
  * Proves that no function in a declaration can read the order of keys in a record.
  *
- * JavaScript shows that order only to `for … in` and to global functions such as `Object.keys` and `JSON.stringify`. A spread
- * keeps it without showing it. So a function can't read it if it has no `for`, and can't get hold of a function from outside:
- * it uses only its own parameters and variables, and the few globals below.
+ * JavaScript shows that order only to `for … in` and to global functions such as `Object.keys` and
+ * `JSON.stringify`. A spread keeps it without showing it. So a function can't read it if it has no
+ * `for`, and can't get hold of a function from outside: it uses only its own parameters and
+ * variables, and the few globals below.
  *
  * @param declared - The configuration of a chart, its implementations, its input, and so on.
  * @returns False unless this is certain. A function that calls a helper may well ignore the order.

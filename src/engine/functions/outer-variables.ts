@@ -90,7 +90,10 @@ interface OuterUses {
   readonly read: string[];
 }
 
-/** Finds the variables from outside in the code of a function. Those of a function that can't be parsed are unknown. */
+/**
+ * Finds the variables from outside in the code of a function. Those of a function that can't be
+ * parsed are unknown.
+ */
 export const outerUses = memoize((code: object): OuterUses => {
   const parsed = parseFunction(code);
   const uses: OuterUses = { written: [], read: [] };

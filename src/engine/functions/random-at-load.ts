@@ -1,6 +1,6 @@
 /**
- * Scans the source of modules for a random value or a date that is read at load time, and so makes a constant differ
- * between two checks.
+ * Scans the source of modules for a random value or a date that is read at load time, and so makes
+ * a constant differ between two checks.
  */
 import {
   dottedName,
@@ -62,7 +62,10 @@ function functionNamesAround(parsed: ParsedFunction, node: SyntaxNode): readonly
   return name === undefined ? functionNamesAround(parsed, around) : [name];
 }
 
-/** Functions whose callbacks run later: those of test runners, and those that make actors and actions. */
+/**
+ * Functions whose callbacks run later: those of test runners, and those that make actors and
+ * actions.
+ */
 const deferring =
   /(?:^|\.)(?:it|test|(?:before|after)(?:Each|All)|from(?:Promise|Callback|Transition|\w*Observable)|assign|enqueueActions|emit|raise|log|send(?:To|Parent)?|reply|broadcast)\b/;
 
@@ -95,7 +98,10 @@ function functionAround(parsed: ParsedFunction, node: SyntaxNode): SyntaxNode {
   return parsed.ancestorsOf(node).find((one) => 'params' in one)!;
 }
 
-/** Whether a function is a field, as actions and guards are, a method, or a callback that runs later. */
+/**
+ * Whether a function is a field, as actions and guards are, a method, or a callback that runs
+ * later.
+ */
 function isDeferred(parsed: ParsedFunction, code: SyntaxNode): boolean {
   const parent = parsed.parentOf(code)!;
   if (parent.type === 'CallExpression') return deferring.test(parsed.textOf(unwrap(parent.callee)));

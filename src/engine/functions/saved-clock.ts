@@ -19,7 +19,10 @@ import { isNative, mayContain, type SyntaxNode } from './function-source.ts';
 import { memberOf, outerValuesOf } from './called-functions.ts';
 import { declaredCode, runFunctionsIn } from './outer-variables.ts';
 
-/** The most functions that are inspected. Each takes a session of the inspector, and a package can have thousands. */
+/**
+ * The most functions that are inspected. Each takes a session of the inspector, and a package can
+ * have thousands.
+ */
 const functionsMax = 2000;
 /**
  * The limits for searching an object for functions: how many levels deep, and how many fields per
@@ -69,14 +72,17 @@ export function watchSavedClocks(clocks: readonly object[]): () => void {
 }
 
 /**
- * Whether a function is the native `Date` or `Date.now`. A proxy isn't: it is the stand-in that a check has put in
- * place.
+ * Whether a function is the native `Date` or `Date.now`. A proxy isn't: it is the stand-in that a
+ * check has put in place.
  */
 function isRealClock(code: object): boolean {
   return !isProxy(code) && ['now', 'Date'].includes(nameOf(code)) && isNative(code);
 }
 
-/** The name of a function, or an empty text. It is read with care, because a class can give itself any `name`. */
+/**
+ * The name of a function, or an empty text. It is read with care, because a class can give itself
+ * any `name`.
+ */
 function nameOf(code: object): string {
   const name = memberOf(code, 'name');
   return typeof name === 'string' ? name : '';

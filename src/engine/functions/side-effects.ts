@@ -12,7 +12,10 @@ import {
   type SyntaxNode,
 } from './function-source.ts';
 
-/** The methods of arrays, Sets and Maps that change them, and the functions of `Object` and `Reflect` that change an argument. */
+/**
+ * The methods of arrays, Sets and Maps that change them, and the functions of `Object` and
+ * `Reflect` that change an argument.
+ */
 const mutators =
   'push pop shift unshift splice sort reverse fill copyWithin add set delete clear next assign defineProperty deleteProperty'.split(
     ' ',
@@ -23,7 +26,10 @@ export function mayWriteOutside(code: unknown): boolean {
   return writesOutside(parseFunction(code));
 }
 
-/** Whether a function defines another one that may change something outside itself, such as a variable of the first. */
+/**
+ * Whether a function defines another one that may change something outside itself, such as a
+ * variable of the first.
+ */
 export function mayDefineWriter(code: unknown): boolean {
   const parsed = parseFunction(code);
   // A bound function hides its code, so assume that it defines no writer. The tests that it passes
@@ -35,7 +41,10 @@ export function mayDefineWriter(code: unknown): boolean {
   );
 }
 
-/** Whether a declaration has code that catches errors or writes with `Reflect`, which hides a write to frozen data. */
+/**
+ * Whether a declaration has code that catches errors or writes with `Reflect`, which hides a write
+ * to frozen data.
+ */
 export function hidesWrites(declared: unknown): boolean {
   return hasCode(declared, hidingWords, isHiding);
 }

@@ -157,7 +157,9 @@ export class LiveChart {
     return emitted;
   }
 
-  /** The names of the timers that were started since the last call and are still running, sorted. */
+  /**
+   * The names of the timers that were started since the last call and are still running, sorted.
+   */
   takeStarted(): readonly string[] {
     const timers = [...this.#timers.values()].filter(({ isNew }) => isNew);
     for (const timer of timers) timer.isNew = false;
@@ -207,7 +209,10 @@ export class LiveChart {
     return this.#handles;
   }
 
-  /** Names a timer as a check does. A check refuses two timers with one name; here, the second gets a number. */
+  /**
+   * Names a timer as a check does. A check refuses two timers with one name; here, the second gets
+   * a number.
+   */
   #nameTimer(source: AnyActor, id: string): string {
     const name =
       source === this.actor ? this.#vocabulary.timerName({ id }) : nameTimerOfChild(source, id);

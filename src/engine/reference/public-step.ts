@@ -22,13 +22,16 @@ import { startType, transitionsIn } from '../xstate.ts';
 import { strictPolicy } from '../../protocol/policy.ts';
 import type { DeclaredEnvironment } from '../statechart/environment.ts';
 
-/** The process that takes a step, with its environment. By default, it has the id of its chart and the strict policy. */
+/**
+ * The process that takes a step, with its environment. By default, it has the id of its chart and
+ * the strict policy.
+ */
 type StepRunner = Partial<DeclaredEnvironment> & { readonly id?: string };
 
 /**
  * Computes the first step of a chart with XState's public `initialTransition`. It is slow but
- * independent of `stepperOf`, so tests compare the two. Steps that need several actors are computed in
- * the same way by both.
+ * independent of `stepperOf`, so tests compare the two. Steps that need several actors are computed
+ * in the same way by both.
  *
  * @throws FaultlineError `FL2xx` when the chart does something that a role may not do.
  */

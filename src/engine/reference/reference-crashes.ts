@@ -1,4 +1,7 @@
-/** The rules of the reference interpreter for the connections of a server that has crashed: see `server-crashes.ts`. */
+/**
+ * The rules of the reference interpreter for the connections of a server that has crashed: see
+ * `server-crashes.ts`.
+ */
 import type { Model } from '../../protocol/model.ts';
 import {
   lostReplies,

@@ -1,4 +1,7 @@
-/** Crashes in the middle of a step, in the reference interpreter. A *cut* says which writes, messages and observations of the step took effect before the crash. */
+/**
+ * Crashes in the middle of a step, in the reference interpreter. A *cut* says which writes,
+ * messages and observations of the step took effect before the crash.
+ */
 import { canFail, subsetsOf } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
 import { durablePart, emptyDisk } from '../../protocol/role.ts';

@@ -43,7 +43,8 @@ export function crashOrPause(
  * The state after a process crashes with the context `written`; undefined when this crash is not
  * allowed.
  *
- * @param process - The process, and if the crash interrupts a step, also the process as it would be after that step.
+ * @param process - The process, and if the crash interrupts a step, also the process as it would be
+ *   after that step.
  */
 export function crashed(
   model: Model,
@@ -83,7 +84,10 @@ export function crashed(
   return model.processes.reduce((before, other) => suspecting(model, before, other.id, id), next);
 }
 
-/** The state in which a process would restart now. That step has not run yet, so the durable context is still unchanged. */
+/**
+ * The state in which a process would restart now. That step has not run yet, so the durable context
+ * is still unchanged.
+ */
 export function stateWhileDown(
   model: Model,
   state: ReferenceState,
@@ -128,7 +132,9 @@ export function healed(model: Model, state: ReferenceState): ReferenceState | un
   return { ...withLossesAcross(model, state, state.partition), partition: undefined };
 }
 
-/** A partition that drops messages makes each process suspect those whose messages don't reach it. */
+/**
+ * A partition that drops messages makes each process suspect those whose messages don't reach it.
+ */
 function withLossesAcross(
   model: Model,
   state: ReferenceState,

@@ -1,4 +1,7 @@
-/** The rules of the reference interpreter for the timers of sessions in a timed model: see `heartbeats.ts`. */
+/**
+ * The rules of the reference interpreter for the timers of sessions in a timed model: see
+ * `heartbeats.ts`.
+ */
 import { separates } from '../../protocol/faults.ts';
 import { vocabularyOf } from '../statechart/chart.ts';
 import type { Timer } from '../statechart/local-state.ts';
@@ -92,7 +95,10 @@ export function withLimitsAfterStep(
   }));
 }
 
-/** The state after an action, once the processes that wait for heartbeats have noticed that some stop or resume. */
+/**
+ * The state after an action, once the processes that wait for heartbeats have noticed that some
+ * stop or resume.
+ */
 export function withHeartbeats(
   model: ReferenceModel,
   before: ReferenceState,

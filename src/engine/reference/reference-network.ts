@@ -1,4 +1,7 @@
-/** The network of the reference interpreter: sending, queues, and the loss, duplication and reordering of messages. */
+/**
+ * The network of the reference interpreter: sending, queues, and the loss, duplication and
+ * reordering of messages.
+ */
 import type { FaultKindOn } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
 import { canonical } from '../../protocol/plain-data.ts';
@@ -64,7 +67,10 @@ export function newMessage({ time }: Model, from: string, event: EventData): Ref
 
 type Transported = Pick<ReferenceMessage, 'from' | 'to' | 'message' | 'key'>;
 
-/** The last message that was made from each emitted event. A step that is reused emits the same frozen objects again. */
+/**
+ * The last message that was made from each emitted event. A step that is reused emits the same
+ * frozen objects again.
+ */
 const lastTransported = new WeakMap<EventData, Transported>();
 
 function transported(event: EventData, from: string): Transported {
@@ -153,7 +159,10 @@ export function queueFor(
   return channelOf(state, from, to).filter((other) => indexFor(other.message) === index);
 }
 
-/** Whether a message is the head of its queue, or a concurrent call that can overtake all messages ahead of it. */
+/**
+ * Whether a message is the head of its queue, or a concurrent call that can overtake all messages
+ * ahead of it.
+ */
 export function canArriveNext(
   model: Model,
   state: ReferenceState,
@@ -167,7 +176,10 @@ export function canArriveNext(
   return overtakesAll(model, envelopeOf(queued), ahead.map(envelopeOf));
 }
 
-/** The forms in which a message can arrive: one for each order of its `anyOrder` list, with the original first. */
+/**
+ * The forms in which a message can arrive: one for each order of its `anyOrder` list, with the
+ * original first.
+ */
 export function ordersFrom(model: Model, from: string, message: EventData): readonly EventData[] {
   const sender = model.processes.find(({ id }) => id === from);
   return sender === undefined ? [message] : listOrders(sender, message);

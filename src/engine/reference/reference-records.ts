@@ -1,4 +1,7 @@
-/** Converts a state of the reference interpreter to a text key for comparisons, or to plain data for traces. */
+/**
+ * Converts a state of the reference interpreter to a text key for comparisons, or to plain data for
+ * traces.
+ */
 import { canFail } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
 import { emptyDisk } from '../../protocol/role.ts';

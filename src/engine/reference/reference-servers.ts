@@ -1,4 +1,6 @@
-/** The rules of the reference interpreter for restarts that involve a ready-made server: see ADR 39. */
+/**
+ * The rules of the reference interpreter for restarts that involve a ready-made server: see ADR 39.
+ */
 import { isMarkedBy, markOf } from '../../protocol/late-requests.ts';
 import type { Model } from '../../protocol/model.ts';
 import { closesConnection, connectionClosed, serversOf } from '../../protocol/server.ts';
@@ -105,7 +107,9 @@ export function stillOverdue(process: ReferenceProcess, ticks: ReferenceProcess[
   return { isOverdue: lifetimesIn(process, ticks).some(([, left]) => left <= 0) };
 }
 
-/** The timers that keep running after a crash, given the state in which the process would restart. */
+/**
+ * The timers that keep running after a crash, given the state in which the process would restart.
+ */
 export function timersWhileDown(
   { time: { tick = 1 } }: Model,
   process: ReferenceProcess,

@@ -1,4 +1,7 @@
-/** The states of the reference interpreter. They are plain objects and share no tables with the fast search, so that the reference interpreter can verify its results independently. */
+/**
+ * The states of the reference interpreter. They are plain objects and share no tables with the fast
+ * search, so that the reference interpreter can verify its results independently.
+ */
 import { separates, type Partition } from '../../protocol/faults.ts';
 import type { Model, MonitorDeclaration } from '../../protocol/model.ts';
 import type { ProcessDeclaration } from '../../protocol/process-declarations.ts';
@@ -122,7 +125,10 @@ export interface ReferenceState {
   readonly processes: readonly ReferenceProcess[];
   /** The messages in flight, in the order of sending. */
   readonly inFlight: readonly ReferenceMessage[];
-  /** The number of faults so far for each limited budget, and likewise the steps for each budget for work. */
+  /**
+   * The number of faults so far for each limited budget, and likewise the steps for each budget for
+   * work.
+   */
   readonly used: Readonly<Record<string, number>>;
   readonly partition: Partition | undefined;
   readonly monitors: readonly LocalState[];
@@ -138,8 +144,8 @@ export interface ReferenceState {
    */
   readonly loggedNow?: number;
   /**
-   * The latest `loggedNow` so far. Properties see this time, because the events of different processes can be logged
-   * out of order.
+   * The latest `loggedNow` so far. Properties see this time, because the events of different
+   * processes can be logged out of order.
    */
   readonly loggedNowMax?: number;
 }

@@ -307,7 +307,8 @@ function stepOf(
 function isStimulus({ declaration, state }: ReferenceProcess, event: EventData): boolean {
   // The nonces of a real process are random, so no model declares them.
   if (event.type === nonceType) return true;
-  // A model doesn't declare the values that real clients send, so any stimulus in a log is accepted.
+  // A model doesn't declare the values that real clients send, so any stimulus in a log is
+  // accepted.
   if (declaration.logRules !== undefined) return true;
   if (declaration.stimuli.includes(event)) return true;
   const text = canonical(event, 'a stimulus');

@@ -1,4 +1,7 @@
-/** How time passes in the reference interpreter: a tick advances clocks, timers and the deadlines of messages. */
+/**
+ * How time passes in the reference interpreter: a tick advances clocks, timers and the deadlines of
+ * messages.
+ */
 import { canFail } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
 import { isConnection } from '../../protocol/server.ts';
@@ -121,8 +124,9 @@ function waitsForTime(model: Model, state: ReferenceState, process: ReferencePro
 }
 
 /**
- * The process after its clock has moved by `count` + `drift` ticks while `count` ticks passed; undefined if the clock would be too
- * far off whatever its offset was, or if it drifts and no timer notices.
+ * The process after its clock has moved by `count` + `drift` ticks while `count` ticks passed;
+ * undefined if the clock would be too far off whatever its offset was, or if it drifts and no timer
+ * notices.
  */
 function withClockLater(
   model: Model,

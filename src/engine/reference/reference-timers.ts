@@ -1,4 +1,6 @@
-/** The timers of the reference interpreter: which are running after a step, and when each may fire. */
+/**
+ * The timers of the reference interpreter: which are running after a step, and when each may fire.
+ */
 import { misleadingFaults, silentTags } from '../../protocol/silent-tags.ts';
 import type { Model } from '../../protocol/model.ts';
 import { vocabularyOf } from '../statechart/chart.ts';
@@ -21,7 +23,10 @@ import {
   type ReferenceState,
 } from './reference-state.ts';
 
-/** Whether two timers have the same delay and are due at the same time, and the first one was started first. */
+/**
+ * Whether two timers have the same delay and are due at the same time, and the first one was
+ * started first.
+ */
 export function isStartedBefore(process: ReferenceProcess, one: string, other: string): boolean {
   const { ticks, order } = process;
   const { timers } = process.state;
@@ -32,8 +37,8 @@ export function isStartedBefore(process: ReferenceProcess, one: string, other: s
 }
 
 /**
- * Whether a timer is the next to fire. Timers fire in the order in which they are due, and those of the same delay in the
- * order in which they were started.
+ * Whether a timer is the next to fire. Timers fire in the order in which they are due, and those of
+ * the same delay in the order in which they were started.
  */
 export function firesNext(
   model: ReferenceModel,
@@ -53,7 +58,10 @@ export function firesNext(
   return left <= 0 && (failures.includes(id) || !order.some(isBefore));
 }
 
-/** The `ticks` of every process in an untimed model. They share one object, so that its text is computed only once. */
+/**
+ * The `ticks` of every process in an untimed model. They share one object, so that its text is
+ * computed only once.
+ */
 const noTicks: ReferenceProcess['ticks'] = {};
 
 /** The running timers of a process after a step. */

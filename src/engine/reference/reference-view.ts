@@ -1,4 +1,7 @@
-/** Shows a state of the reference interpreter to a property, with the same `View` that the fast search offers. */
+/**
+ * Shows a state of the reference interpreter to a property, with the same `View` that the fast
+ * search offers.
+ */
 import { FaultlineError } from '../../base/errors.ts';
 import { faultCounts } from '../../protocol/faults.ts';
 import { hasClocks, type Model } from '../../protocol/model.ts';
@@ -9,7 +12,10 @@ import { lacksTime } from '../system/chart-views.ts';
 import type { TimerNames } from './reference-records.ts';
 import { isCut, nowOf, type ReferenceProcess, type ReferenceState } from './reference-state.ts';
 
-/** A state as properties see it. `onTime` and `onMessages` are called when a property reads a clock or the messages. */
+/**
+ * A state as properties see it. `onTime` and `onMessages` are called when a property reads a clock
+ * or the messages.
+ */
 export function viewOfReference(
   model: Model,
   names: TimerNames,

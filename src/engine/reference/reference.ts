@@ -86,7 +86,9 @@ export class Reference {
     return states[choices === undefined ? initial : 0] as ReferenceState;
   }
 
-  /** The initial states for a choice of inputs: the processes take their first steps in any order. */
+  /**
+   * The initial states for a choice of inputs: the processes take their first steps in any order.
+   */
   #startStates(
     chosen: readonly number[],
     ahead: readonly number[] = [],

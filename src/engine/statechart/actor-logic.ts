@@ -81,7 +81,10 @@ function prepared(logic: AnyActorLogic): ExplorableLogic {
   return shared;
 }
 
-/** Whether the function of an actor may send to something that it gets as an argument, as in `input.parent.send(…)`. */
+/**
+ * Whether the function of an actor may send to something that it gets as an argument, as in
+ * `input.parent.send(…)`.
+ */
 function sendsToActors(code: unknown): boolean {
   if (typeof code !== 'function') return false;
   return mayContain(code, ['send'], (node) => {

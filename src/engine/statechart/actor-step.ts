@@ -193,7 +193,9 @@ interface ActorFailure {
   readonly error: unknown;
 }
 
-/** @throws FaultlineError `FL203` when the root has stopped because it doesn't handle the failure. */
+/**
+ * @throws FaultlineError `FL203` when the root has stopped because it doesn't handle the failure.
+ */
 function requireHandled(
   place: Place,
   { id, error: given }: ActorFailure,
@@ -421,8 +423,8 @@ function stateOf(
 }
 
 /**
- * The same local state with changed data: `change` is applied to the context of each actor and to each
- * timer's event.
+ * The same local state with changed data: `change` is applied to the context of each actor and to
+ * each timer's event.
  *
  * @param surroundings - Declares what the actors of the new state can answer.
  */
@@ -543,7 +545,10 @@ function inOrder(texts: readonly string[]): readonly number[] {
   return [...texts.keys()].sort((one, other) => (texts[one]! < texts[other]! ? -1 : 1));
 }
 
-/** The same tree with its actors in alphabetical order, whatever the order in which they were started. */
+/**
+ * The same tree with its actors in alphabetical order, whatever the order in which they were
+ * started.
+ */
 function sortedByName(tree: ActorTree): ActorTree {
   const { actors, timers } = tree;
   const order = inOrder(actorNames(tree));

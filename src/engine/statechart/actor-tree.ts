@@ -397,8 +397,9 @@ export class LiveActors {
   }
 
   /**
-   * An id for an actor without one. XState would generate a new one for each actor that ever runs. Here, an id
-   * is free again once no actor has it and no data contains it, so that the number of states stays finite.
+   * An id for an actor without one. XState would generate a new one for each actor that ever runs.
+   * Here, an id is free again once no actor has it and no data contains it, so that the number of
+   * states stays finite.
    */
   #freeId(): string {
     const texts = [...objectsIn(this.#before)].flatMap((one): unknown[] =>

@@ -1,12 +1,15 @@
 import { jsonData } from '../../protocol/plain-data.ts';
 
-/** A possible next action of an actor of the environment: a promise, an observable or a callback. */
+/**
+ * A possible next action of an actor of the environment: a promise, an observable or a callback.
+ */
 export interface Answer {
   /** The name of the actor: `fetchUser`. */
   readonly actor: string;
   /**
    * `done`: a promise resolves, or an observable completes; `error`: either fails; `next`: an
-   * observable emits a value; `sends`: a callback sends an event to its parent; `receives`: the program sends an event to a child of a single machine.
+   * observable emits a value; `sends`: a callback sends an event to its parent; `receives`: the
+   * program sends an event to a child of a single machine.
    */
   readonly outcome: 'done' | 'error' | 'next' | 'sends' | 'receives';
   /** The output, error, value or event. Missing when the role doesn't declare any. */

@@ -14,7 +14,10 @@ export interface ChartOutline {
   readonly states: readonly OutlineState[];
   /** In document order. */
   readonly arrows: readonly OutlineArrow[];
-  /** The paths of the states that the main path visits, from `meta.faultline.mainPath`; left out without that. */
+  /**
+   * The paths of the states that the main path visits, from `meta.faultline.mainPath`; left out
+   * without that.
+   */
   readonly mainPath?: readonly string[];
 }
 
@@ -91,8 +94,8 @@ export interface OutlineArrow {
 }
 
 /**
- * Extracts the states and arrows of a chart for drawing. Inline functions are all called "a function", so that the
- * outline is the same in a browser, whose code is minified.
+ * Extracts the states and arrows of a chart for drawing. Inline functions are all called "a
+ * function", so that the outline is the same in a browser, whose code is minified.
  *
  * @throws FaultlineError `FL211` when an initial state does not exist.
  */
@@ -128,7 +131,8 @@ function outlineState(node: AnyStateNode, read: ReadCode): OutlineState {
   const { key, parent, tags, entry, exit, description } = node;
   const invokes = invokedBy(node).map(actorOf);
   const spawns = parent === undefined ? spawnedBy(node.machine).map(actorOf) : [];
-  // XState stores an `after` as an entry effect that starts its timer and an exit effect that stops it.
+  // XState stores an `after` as an entry effect that starts its timer and an exit effect that stops
+  // it.
   const onEntry = entry.filter((effect) => !isTimerEffect(effect));
   const onExit = exit.filter((effect) => !isTimerEffect(effect));
   const texts = {
@@ -219,7 +223,10 @@ function triggerOf(
   return { kind: 'event', trigger: actorEventText(node, String(eventType)) ?? String(eventType) };
 }
 
-/** Formats an event of an invoked actor: `load done`; `load (avatar) done` if its state invokes `load` more than once. */
+/**
+ * Formats an event of an invoked actor: `load done`; `load (avatar) done` if its state invokes
+ * `load` more than once.
+ */
 function actorEventText(node: AnyStateNode, eventType: string): string | undefined {
   const names = invokedBy(node);
   const texts = node.invoke.flatMap(({ id }, index) => {
@@ -259,8 +266,8 @@ export function invokedBy(node: AnyStateNode): readonly NamedLogic[] {
 }
 
 /**
- * The state machines that a chart can spawn: those that it names and doesn't invoke. Logic that an inline function
- * spawns without a name is unknown.
+ * The state machines that a chart can spawn: those that it names and doesn't invoke. Logic that an
+ * inline function spawns without a name is unknown.
  */
 function spawnedBy(chart: AnyStateMachine): readonly NamedLogic[] {
   const invoked = new Set(

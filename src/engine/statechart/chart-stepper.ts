@@ -65,7 +65,10 @@ export interface Stepper {
    * @returns The same step, recomputed if a new constant was found.
    */
   settle(from: LocalState, trigger: Trigger, step: LocalStep): LocalStep;
-  /** A step in which the chart reads copies of its data. Undefined if it throws an error, which may be due to the copies. */
+  /**
+   * A step in which the chart reads copies of its data. Undefined if it throws an error, which may
+   * be due to the copies.
+   */
   onCopies(from: LocalState, trigger: Trigger, copies: WritableCopies): LocalStep | undefined;
   /**
    * The plain functions that steps so far would have run as actions, such as `track`. They are not
@@ -116,7 +119,8 @@ export interface RecheckOptions {
  * @throws FaultlineError `FL204`, `FL210` or `FL211` when the chart contains something that cannot
  * be explored. The steps can throw any `FL2xx`.
  *
- * Cost: 5-15 µs per step, and less for {@link Microsteps} and {@link AssignSteps}. Steps are not cached here; the caller caches them.
+ * Cost: 5-15 µs per step, and less for {@link Microsteps} and {@link AssignSteps}. Steps are not
+ * cached here; the caller caches them.
  */
 export function stepperOf(
   chart: AnyStateMachine,
@@ -247,7 +251,8 @@ class StepComputer {
     if (this.#isUnsteady) return 'as before';
     const sampled = this.#prepared.recheckFor(event.type) ?? (from ? undefined : 'by XState');
     if (sampled !== undefined || step.emissions.length === 0) return sampled;
-    // A monitor has to get a constant as itself, and only a second computation shows whether an object is one.
+    // A monitor has to get a constant as itself, and only a second computation shows whether an
+    // object is one.
     const hasUnknown = step.emissions.some(
       (one) => !('to' in one.event) && hasUnknownField(one.event),
     );
@@ -419,8 +424,8 @@ function observedBy({ emissions }: LocalStep): readonly unknown[] {
  *
  * - `as before`: in the same way.
  * - `by XState`: without the shortcuts of {@link Microsteps} and {@link AssignSteps}.
- * - `on copies`: by XState, and a third time on {@link WritableCopies}. These reveal writes that have no effect because
- *   the originals are frozen.
+ * - `on copies`: by XState, and a third time on {@link WritableCopies}. These reveal writes that
+ *   have no effect because the originals are frozen.
  */
 type Recheck = 'as before' | 'by XState' | 'on copies';
 

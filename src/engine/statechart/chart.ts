@@ -127,8 +127,8 @@ function requirePath(
 }
 
 /**
- * The maximum number of microsteps in one step. More than this count as an infinite loop, which takes 100 ms to find.
- * A stepper allows fewer once it has found such a loop.
+ * The maximum number of microsteps in one step. More than this count as an infinite loop, which
+ * takes 100 ms to find. A stepper allows fewer once it has found such a loop.
  */
 const microstepsMax = 5000;
 
@@ -169,13 +169,14 @@ export function readyToExplore(
 }
 
 /**
- * Refuses charts that cannot be explored because they contain duplicate state ids, or names without an
- * implementation.
+ * Refuses charts that cannot be explored because they contain duplicate state ids, or names without
+ * an implementation.
  *
  * Local steps detect what only shows at run time, such as reading the clock or changing the context
  * in place.
  *
- * @throws FaultlineError `FL210` for a missing guard, effect, delay or actor, `FL211` for a duplicate state id or an initial state that does not exist.
+ * @throws FaultlineError `FL210` for a missing guard, effect, delay or actor, `FL211` for a
+ *   duplicate state id or an initial state that does not exist.
  */
 export function checkRestrictions(chart: AnyStateMachine): void {
   requireXState5(chart.config, chart.id, chart.implementations);
@@ -402,7 +403,9 @@ function hearsAtAny(nodes: readonly AnyStateNode[], type: string): boolean {
   return nodes.some((node) => hearsAt(node, type));
 }
 
-/** Whether XState may evaluate a guard when it selects the transitions for an event of this type. */
+/**
+ * Whether XState may evaluate a guard when it selects the transitions for an event of this type.
+ */
 export function hasGuardFor(snapshot: AnyMachineSnapshot, type: string): boolean {
   const isGuarded = (node: AnyStateNode | undefined): boolean =>
     node !== undefined &&
@@ -413,7 +416,10 @@ export function hasGuardFor(snapshot: AnyMachineSnapshot, type: string): boolean
   return placesIn(snapshot).active.some(isGuarded);
 }
 
-/** Whether a state or one of its ancestors has a transition for events of this type, regardless of guards. */
+/**
+ * Whether a state or one of its ancestors has a transition for events of this type, regardless of
+ * guards.
+ */
 export function hearsAt(node: AnyStateNode, type: string): boolean {
   let types = typesHeard.get(node);
   if (types === undefined) typesHeard.set(node, (types = new Map<string, boolean>()));
@@ -436,7 +442,10 @@ export function constantDelays({ implementations }: AnyStateMachine): ReadonlyMa
   );
 }
 
-/** The longest tick that divides the delays of these charts. 0 without timers, NaN if a delay isn't a constant whole number. */
+/**
+ * The longest tick that divides the delays of these charts. 0 without timers, NaN if a delay isn't
+ * a constant whole number.
+ */
 export function tickOfDelays(charts: readonly AnyStateMachine[]): number {
   const delays = [...new Set(charts)].flatMap((chart) => {
     const named = constantDelays(chart);

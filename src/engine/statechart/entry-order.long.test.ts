@@ -18,7 +18,10 @@ interface RandomTransition {
   readonly reenter: boolean;
 }
 
-/** Three regions with two states each, entered by events of their own. A transition can leave its region. */
+/**
+ * Three regions with two states each, entered by events of their own. A transition can leave its
+ * region.
+ */
 function chartWith(transitions: readonly RandomTransition[], hasAlways: boolean): AnyStateMachine {
   const on = (region: number, isBack: boolean) =>
     Object.fromEntries(

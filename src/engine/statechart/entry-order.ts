@@ -4,17 +4,20 @@ import { hasCode, keyOf, type SyntaxNode } from '../functions/function-source.ts
 import type { ChartRun } from './chart.ts';
 
 /**
- * Whether a chart reacts in the same way, whatever the order in which states of parallel regions were entered.
+ * Whether a chart reacts in the same way, whatever the order in which states of parallel regions
+ * were entered.
  *
- * XState lists the active states in that order, and tries their `always` transitions in it. Nothing else depends on it
- * in a chart without history states:
+ * XState lists the active states in that order, and tries their `always` transitions in it. Nothing
+ * else depends on it in a chart without history states:
  *
- * - Transitions on an event are tried region by region. All regions of a parallel state are entered together, in
- *   document order, and exited together, because a transition that exits one of them exits the parallel state.
+ * - Transitions on an event are tried region by region. All regions of a parallel state are entered
+ *   together, in document order, and exited together, because a transition that exits one of them
+ *   exits the parallel state.
  * - States are exited and entered in document order.
  *
- * So the order makes no difference if no state has `always` and none is a history state. Only a chart that reads its
- * own snapshot can still see it. This is noticed when it does: see {@link noteSnapshotRead}.
+ * So the order makes no difference if no state has `always` and none is a history state. Only a
+ * chart that reads its own snapshot can still see it. This is noticed when it does: see
+ * {@link noteSnapshotRead}.
  *
  * Source: XState 5.33, `macrostep`, `transitionParallelNode`, `computeExitSet` and `enterStates`.
  */

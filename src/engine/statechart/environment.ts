@@ -166,7 +166,8 @@ export function undeclaredValues(
 export const neverFailing = memoize((_: AnyStateMachine): ReadonlySet<string> => new Set());
 
 /**
- * The names of all actors in a tree, each unique: `fetchUser`, or `session.fetchUser` below a child.
+ * The names of all actors in a tree, each unique: `fetchUser`, or `session.fetchUser` below a
+ * child.
  *
  * An actor that its parent has replaced by another with the same id gets a number.
  */
@@ -204,7 +205,10 @@ export function actorNames({ actors }: ActorTree): readonly string[] {
   return names;
 }
 
-/** Matches the ids that XState generates: `0.machine.state` for an invoke, `x:1` for a spawned actor. */
+/**
+ * Matches the ids that XState generates: `0.machine.state` for an invoke, `x:1` for a spawned
+ * actor.
+ */
 const madeUpId = /^(?:\d+\.|x:\d+$)/;
 
 /** The name of an actor among the children of a machine. */
@@ -226,8 +230,9 @@ export function invokedIn(chart: AnyStateMachine, id: string): string | undefine
 }
 
 /**
- * The name of an invoked actor: its id, the name of its source, or the state that invokes it. If another state can
- * run an actor with the same source at the same time, its state is added: `fetchUser in mail.loading`.
+ * The name of an invoked actor: its id, the name of its source, or the state that invokes it. If
+ * another state can run an actor with the same source at the same time, its state is added:
+ * `fetchUser in mail.loading`.
  */
 export function nameOfInvoke(
   { id, src }: { readonly id: string; readonly src: unknown },

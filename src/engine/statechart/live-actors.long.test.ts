@@ -412,7 +412,10 @@ class RandomChart {
 const firstSeed = Number(process.env.SEED ?? 1);
 const stepsMax = 15;
 
-/** Walks with a process and a live actor side by side. Returns the code of the error that ends the walk. */
+/**
+ * Walks with a process and a live actor side by side. Returns the code of the error that ends the
+ * walk.
+ */
 async function walk(
   seed: number,
   noteContinued: (timers: number) => void,

@@ -16,7 +16,10 @@ import { actionTypes } from '../xstate.ts';
 /** The result of one process handling one event. */
 export interface LocalStep {
   readonly next: LocalState;
-  /** The messages, which have a receiver `to`, and the observations, in the order in which the chart emits them. */
+  /**
+   * The messages, which have a receiver `to`, and the observations, in the order in which the chart
+   * emits them.
+   */
   readonly emissions: readonly Emission[];
   /** For each timer of `next`, its id before the step. Undefined if the step starts it. */
   readonly timersBefore: readonly (string | undefined)[];
@@ -177,8 +180,8 @@ export function applyEffects(place: StepPlace, executed: readonly Executable[]):
 }
 
 /**
- * Checks that an emitted event contains no id that XState has generated: the checker gives such an id to another
- * actor later, and a receiver would confuse the two.
+ * Checks that an emitted event contains no id that XState has generated: the checker gives such an
+ * id to another actor later, and a receiver would confuse the two.
  *
  * @throws FaultlineError `FL214`.
  */

@@ -113,7 +113,10 @@ export class Microsteps {
     return after === undefined ? step.snapshot : withContext(after, step.snapshot.context);
   }
 
-  /** Lets XState take a transition while a marker stands in for each list of actions. So none of the author's code runs. */
+  /**
+   * Lets XState take a transition while a marker stands in for each list of actions. So none of the
+   * author's code runs.
+   */
   #record(
     { snapshot, event, scope }: Replay,
     transition: AnyTransitionDefinition,
@@ -194,7 +197,10 @@ function listsOf(node: AnyStateNode): readonly ActionList[] {
 type Context = Readonly<Record<string, unknown>>;
 type Compute = (seen: object, params?: unknown) => unknown;
 
-/** The name, the implementation and the declared parameters of an action, however the author has written it. */
+/**
+ * The name, the implementation and the declared parameters of an action, however the author has
+ * written it.
+ */
 export function lookUpAction(
   machine: AnyStateMachine,
   action: unknown,
@@ -213,7 +219,10 @@ export function paramsFor(declared: unknown, context: Context, event: EventObjec
   return typeof declared === 'function' ? (declared as Compute)({ context, event }) : declared;
 }
 
-/** The context after an `assign`. XState's own function would also compute the value and the tags of a new snapshot. */
+/**
+ * The context after an `assign`. XState's own function would also compute the value and the tags of
+ * a new snapshot.
+ */
 export function assignedContext(
   assignment: Assignment,
   params: unknown,

@@ -149,9 +149,11 @@ export function assignedKeysIn(chart: AnyStateMachine): Names {
 }
 
 /**
- * Whether a function in the chart calls one of these functions of XState, as one in `enqueueActions` can.
+ * Whether a function in the chart calls one of these functions of XState, as one in
+ * `enqueueActions` can.
  *
- * @param argumentsMin - Calls with fewer arguments don't count. For example, only the second argument of `raise` has a delay.
+ * @param argumentsMin - Calls with fewer arguments don't count. For example, only the second
+ *   argument of `raise` has a delay.
  */
 function callsIn(
   { config, implementations }: AnyStateMachine,

@@ -2,7 +2,9 @@ import type { AnyActor } from 'xstate';
 import { outOfReach } from './sandbox.ts';
 import { stoppedActor } from '../xstate.ts';
 
-/** A reference in data to an actor outside the process. XState writes references in the same way. */
+/**
+ * A reference in data to an actor outside the process. XState writes references in the same way.
+ */
 export interface OutsideMark {
   readonly xstate$$type: 1;
   readonly id: string;
@@ -12,8 +14,8 @@ const actors = new Map<string, AnyActor>();
 const marks = new WeakMap<object, OutsideMark>();
 
 /**
- * An actor that a single machine knows but doesn't run: its parent, an actor in its input, or one that it finds in the
- * system. It ignores every event, and its snapshot is unknown.
+ * An actor that a single machine knows but doesn't run: its parent, an actor in its input, or one
+ * that it finds in the system. It ignores every event, and its snapshot is unknown.
  */
 export function outsideActor(id: string): AnyActor {
   const known = actors.get(id);

@@ -45,7 +45,9 @@ function transitionParts(node: AnyStateNode): readonly ChartPart[] {
   );
 }
 
-/** The position at which the author wrote the transitions that XState stores under this descriptor. */
+/**
+ * The position at which the author wrote the transitions that XState stores under this descriptor.
+ */
 function placeOf(node: AnyStateNode, descriptor: string): string {
   const delayed = node.after.find(({ eventType }) => eventType === descriptor);
   if (delayed !== undefined) return `after.${String(delayed.delay)}`;
@@ -101,8 +103,9 @@ export function acts({ target, actions }: AnyTransitionDefinition): boolean {
 }
 
 /**
- * Collects the states that a step enters and the transitions that it takes, in order. This includes the states that an
- * `always` passes through. Of conflicting transitions in parallel states, only the one that XState takes is included.
+ * Collects the states that a step enters and the transitions that it takes, in order. This includes
+ * the states that an `always` passes through. Of conflicting transitions in parallel states, only
+ * the one that XState takes is included.
  */
 export class PassedParts {
   #path = start;

@@ -6,8 +6,8 @@ import { placesIn } from '../xstate.ts';
 import { strictPolicy } from '../../protocol/policy.ts';
 
 /**
- * The states that a monitor is in during a step, and its result last. There are several if an `always` or a `raise` leaves a
- * state at once. All have the context of the result.
+ * The states that a monitor is in during a step, and its result last. There are several if an
+ * `always` or a `raise` leaves a state at once. All have the context of the result.
  *
  * @param from - Undefined for a start.
  */

@@ -23,7 +23,10 @@ import { outsideMark } from './outside-actor.ts';
 import type { Executable } from './repeated-step.ts';
 import { placeText, type Place } from './sandbox.ts';
 
-/** An action that is a plain function, such as `console.log`. XState calls it and ignores its result. */
+/**
+ * An action that is a plain function, such as `console.log`. XState calls it and ignores its
+ * result.
+ */
 export type PlainAction = (...given: never[]) => unknown;
 
 type Called = Pick<Executable, 'type' | 'info' | 'params'> & { readonly exec: PlainAction };
@@ -43,13 +46,13 @@ export function assumeIn(chart: AnyStateMachine, name: string): void {
 }
 
 /**
- * Records that a step would have called a plain function. The function is not called: a check assumes
- * that it does nothing to the protocol.
+ * Records that a step would have called a plain function. The function is not called: a check
+ * assumes that it does nothing to the protocol.
  *
  * @param action - `type` is the name that XState gives the action.
  * @param owner - The chart whose action it is, if that isn't the chart of the process.
- * @throws FaultlineError `FL205` when the function can reach an actor, to which it can send events, or when
- * its code can't be parsed. `FL207` when it changes the context.
+ * @throws FaultlineError `FL205` when the function can reach an actor, to which it can send events,
+ *   or when its code can't be parsed. `FL207` when it changes the context.
  */
 export function assumeInert(place: Place & ChartRun, action: Called, owner = place.chart): void {
   const { type, exec, info } = action;
@@ -132,7 +135,10 @@ function hasOwnActor(value: unknown, seen = new Set<unknown>()): boolean {
   return [...parts].some((part) => hasOwnActor(part, seen));
 }
 
-/** What XState calls a function without a name. JavaScript names one after the key that it is written under. */
+/**
+ * What XState calls a function without a name. JavaScript names one after the key that it is
+ * written under.
+ */
 const unnamed: ReadonlySet<string> = new Set(['', '(anonymous)', 'actions', 'entry', 'exit']);
 
 function actionText(type: string): string {
@@ -189,7 +195,10 @@ const usesOf = memoize((action: PlainAction) => usesIn(action, [[]], 0));
 /** The maximum depth of helper calls through which an action's argument is followed. */
 const helperDepthMax = 3;
 
-/** @param given - For each parameter of the function, the part of the action's argument that it gets, if any. */
+/**
+ * @param given - For each parameter of the function, the part of the action's argument that it
+ *   gets, if any.
+ */
 function usesIn(code: object, given: readonly (Keys | undefined)[], depth: number): Uses {
   const parsed = parseFunction(code);
   if (parsed === undefined) return { taken: undefined, read: [], written: [] };

@@ -5,8 +5,8 @@
 export const firstRechecks = 1000;
 
 /**
- * Whether a call is repeated: the first 1000, and then one in 16. A verdict depends on pure functions, so this sample doesn't get
- * thinner in a large model.
+ * Whether a call is repeated: the first 1000, and then one in 16. A verdict depends on pure
+ * functions, so this sample doesn't get thinner in a large model.
  *
  * @param count - The number of calls so far, including this one.
  */

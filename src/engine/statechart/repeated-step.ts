@@ -74,7 +74,9 @@ export class WritableCopies {
     return copy;
   }
 
-  /** @throws TypeError when a copy was written to: the same error as for frozen data in strict mode. */
+  /**
+   * @throws TypeError when a copy was written to: the same error as for frozen data in strict mode.
+   */
   requireUnchanged(): void {
     const seen = new Set<unknown>();
     for (const values of this.#read) {

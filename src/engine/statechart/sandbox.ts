@@ -105,7 +105,10 @@ const refusals = {
 const changesFrozen =
   /read[- ]?only|not extensible|(cannot|can't|unable to) (delete|redefine|define) property|can't be (deleted|redefined)/i;
 
-/** Matches a `FaultlineError` that a guard has thrown, such as that of a ready-made server. XState keeps only its text. */
+/**
+ * Matches a `FaultlineError` that a guard has thrown, such as that of a ready-made server. XState
+ * keeps only its text.
+ */
 const errorInGuard = /^Unable to evaluate guard .*\n\[(FL\d+)\] (.*)\n {2}Fix: (.*)$/;
 
 /**
@@ -411,8 +414,8 @@ export function selfOf(
 const emptyActor = xstate.createEmptyActor();
 
 /**
- * Thrown when a step that is computed with the chart alone creates an actor or uses one. Then the step
- * has to be computed with all actors of the process.
+ * Thrown when a step that is computed with the chart alone creates an actor or uses one. Then the
+ * step has to be computed with all actors of the process.
  */
 export const needsActors = new FaultlineError(
   'FL901',

@@ -38,7 +38,10 @@ const uniqueNames = memoize((chart: AnyStateMachine): ReadonlyMap<string, string
   );
 });
 
-/** Whether a step can end in a state: it is a leaf, and has no eventless transition that always leaves it. */
+/**
+ * Whether a step can end in a state: it is a leaf, and has no eventless transition that always
+ * leaves it.
+ */
 function isResting({ type, always = [] }: AnyStateNode): boolean {
   const isTransient = always.some(({ guard, target }) => guard === undefined && target?.[0]);
   return (type === 'atomic' || type === 'final') && !isTransient;

@@ -114,9 +114,10 @@ export function declaredName<Event extends EventObject>(
 /**
  * Calls the function `stimuli` of a role, under the same restrictions as a guard.
  *
- * @param copies - If given, the function reads a writable copy of the context, and must not change it.
- * @throws FaultlineError `FL108` unless it returns a list of events, `FL301` if it asks for a state or tag that the chart
- * doesn't have, and the errors of `attempt`.
+ * @param copies - If given, the function reads a writable copy of the context, and must not change
+ *   it.
+ * @throws FaultlineError `FL108` unless it returns a list of events, `FL301` if it asks for a state
+ *   or tag that the chart doesn't have, and the errors of `attempt`.
  */
 export function callStimuli(
   process: ProcessDeclaration,

@@ -38,12 +38,17 @@ export function withTimer(
   return [...timers, { id, event, delay }];
 }
 
-/** The key of a timer. XState gives an event without an id a random one, so nothing can cancel it. */
+/**
+ * The key of a timer. XState gives an event without an id a random one, so nothing can cancel it.
+ */
 export function timerId({ id, event }: RaiseParams): string {
   return id ?? `${anonymousPrefix}${event.type}`;
 }
 
-/** The type of the event of a timer that has no id, given the timer's name. Undefined for any other timer. */
+/**
+ * The type of the event of a timer that has no id, given the timer's name. Undefined for any other
+ * timer.
+ */
 export function anonymousEventOf(timer: string): string | undefined {
   return timer.startsWith(anonymousPrefix) ? timer.slice(anonymousPrefix.length) : undefined;
 }

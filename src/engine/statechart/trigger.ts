@@ -3,7 +3,10 @@ import type { Answer } from './answer.ts';
 
 /** Why a process takes a step. */
 export type Trigger = {
-  /** What `Date.now()` gives in the step. Without it, a step that reads the clock throws `ClockRead`. */
+  /**
+   * What `Date.now()` gives in the step. Without it, a step that reads the clock throws
+   * `ClockRead`.
+   */
   readonly now?: number;
 } & (
   | {

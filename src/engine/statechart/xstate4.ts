@@ -34,7 +34,8 @@ export function leftoverOptions(config: unknown): readonly string[] {
 type Config = Readonly<Record<string, unknown>>;
 
 /**
- * Refuses a machine that only XState 4 can run. XState 5 fails on it, or calls its functions with other arguments.
+ * Refuses a machine that only XState 4 can run. XState 5 fails on it, or calls its functions with
+ * other arguments.
  *
  * @param config - The argument of `createMachine`.
  * @param id - The id of the machine, for the error.
@@ -114,7 +115,10 @@ function transitionsIn({ on, after, always, onDone, invoke }: Config): readonly 
   ].flatMap(listOf);
 }
 
-/** Whether a function is like `(ctx, event) => …`. In XState 5, the first argument is `{ context, event }`, whatever its name. */
+/**
+ * Whether a function is like `(ctx, event) => …`. In XState 5, the first argument is
+ * `{ context, event }`, whatever its name.
+ */
 function isOldCode(code: object): boolean {
   if (!/^_?(?:ctx|context)$/.test(firstParameterName(code) ?? '')) return false;
   const parsed = parseFunction(code)!;

@@ -1,6 +1,6 @@
 /**
- * Decides when a timer may fire under `accurate` timeouts: only once the processes that it awaits can no longer answer.
- * It expresses these conditions as effects of the compiled system.
+ * Decides when a timer may fire under `accurate` timeouts: only once the processes that it awaits
+ * can no longer answer. It expresses these conditions as effects of the compiled system.
  */
 import { FaultlineError } from '../../base/errors.ts';
 import { faultKinds } from '../../protocol/faults.ts';
@@ -192,10 +192,16 @@ export function suspicionsAtCut(
   return alternatives;
 }
 
-/** The receivers that a sender suspects after a step, because a partition drops its messages in one direction. */
+/**
+ * The receivers that a sender suspects after a step, because a partition drops its messages in one
+ * direction.
+ */
 interface SendSuspicion {
   readonly suspects: readonly number[];
-  /** An effect that is disabled unless the current partition drops the messages to exactly these receivers. */
+  /**
+   * An effect that is disabled unless the current partition drops the messages to exactly these
+   * receivers.
+   */
   readonly condition: Effect;
 }
 
@@ -242,7 +248,10 @@ function isOneWay(stateSlots: StateSlots, partition: number, from: number, to: n
   return stateSlots.isCut(partition, from, to) && !stateSlots.isCut(partition, to, from);
 }
 
-/** Effects that change nothing, and require that no message from one process to another is in flight. */
+/**
+ * Effects that change nothing, and require that no message from one process to another is in
+ * flight.
+ */
 function noneInFlight(stateSlots: StateSlots, from: number, to: number): readonly Effect[] {
   return slotsBetween(stateSlots, from, to).map((slot) => onlyIn(stateSlots, slot, from, false));
 }

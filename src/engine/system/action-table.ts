@@ -48,7 +48,10 @@ export class ActionTable {
     return this.#actions[id] as Action;
   }
 
-  /** The step of a process that an action starts. Undefined for faults, and for actions of the environment. */
+  /**
+   * The step of a process that an action starts. Undefined for faults, and for actions of the
+   * environment.
+   */
   startedBy(id: number): Started | undefined {
     return this.#started[id];
   }
@@ -145,7 +148,10 @@ export class ActionTable {
     return this.#failures.has(action);
   }
 
-  /** Whether an action makes progress, repairs a fault, or is a fault. The failures of roles count as faults. */
+  /**
+   * Whether an action makes progress, repairs a fault, or is a fault. The failures of roles count
+   * as faults.
+   */
   roleOf(action: number): ActionRole {
     return this.isFailure(action) ? 'fault' : roleOf(this.action(action));
   }
@@ -174,7 +180,8 @@ export class ActionTable {
   /**
    * The number of a tick.
    *
-   * @param drift - The indices of the processes whose clocks drift, each with the direction: see `Action`.
+   * @param drift - The indices of the processes whose clocks drift, each with the direction: see
+   *   `Action`.
    */
   tick(drift: readonly (readonly [process: number, ticks: 1 | -1])[]): number {
     return this.#number(`tick ${drift.join(' ')}`, () => {

@@ -35,11 +35,14 @@ export type Action =
        * reordered. Used when a fifo channel holds several equal messages; omitted for the first.
        */
       readonly place?: number;
-      /** The message as it arrives, if a list in it has another order than was sent: see the role's `anyOrder`. */
+      /**
+       * The message as it arrives, if a list in it has another order than was sent: see the role's
+       * `anyOrder`.
+       */
       readonly received?: EventData;
       /**
-       * Present if the crash of a ready-made server drops the message, which takes no budget. With `resent`, the client
-       * library sends the request again.
+       * Present if the crash of a ready-made server drops the message, which takes no budget. With
+       * `resent`, the client library sends the request again.
        */
       readonly inCrash?: CrashLoss;
     }
@@ -104,8 +107,8 @@ export type Action =
        */
       readonly ms?: number;
       /**
-       * The processes whose clocks drift during this tick: they move by two ticks (1) or by none (-1). Omitted if all
-       * clocks move by one.
+       * The processes whose clocks drift during this tick: they move by two ticks (1) or by none
+       * (-1). Omitted if all clocks move by one.
        */
       readonly drift?: Readonly<Record<ProcessId, 1 | -1>>;
     };
@@ -241,7 +244,10 @@ export function partitionText({ groups, oneWay }: Partition): string {
   return groups.map((group) => group.join(' ')).join(oneWay ? ' ↛ ' : ' | ');
 }
 
-/** The clocks that drift during a tick, as text: `worker +1, server -1` in ticks, or `worker +250 ms`. */
+/**
+ * The clocks that drift during a tick, as text: `worker +1, server -1` in ticks, or
+ * `worker +250 ms`.
+ */
 export function driftText({ drift = {}, ms }: Action & { readonly kind: 'tick' }): string {
   return Object.entries(drift)
     .map(
@@ -287,7 +293,10 @@ export function eventText(event: EventData): string {
   return withTimeTexts(eventLabel(event));
 }
 
-/** A stimulus as text. It has no arrow that shows its `from` and `to`, so they are fields: `pay(from=ann, to=bob)`. */
+/**
+ * A stimulus as text. It has no arrow that shows its `from` and `to`, so they are fields:
+ * `pay(from=ann, to=bob)`.
+ */
 export function stimulusText(event: EventData): string {
   return withTimeTexts(stimulusLabel(event));
 }
@@ -322,8 +331,8 @@ const repairs: ReadonlySet<ActionKind> = new Set(
 );
 
 /**
- * The kind of fault whose budget an action spends; undefined for progress, plain repairs and the losses in a crash. A
- * restart with amnesia repairs a crash but is also a fault.
+ * The kind of fault whose budget an action spends; undefined for progress, plain repairs and the
+ * losses in a crash. A restart with amnesia repairs a crash but is also a fault.
  */
 export function faultOf(action: Action): FaultKind | undefined {
   if (action.kind === 'restart' && action.amnesia !== true) return undefined;

@@ -129,7 +129,10 @@ export class Aging {
     };
   }
 
-  /** Replaces the successors of a state by their normal forms. The result is invalid if the layout has changed. */
+  /**
+   * Replaces the successors of a state by their normal forms. The result is invalid if the layout
+   * has changed.
+   */
   ageSuccessors(state: Int32Array, sink: Successors, isTick: (action: number) => boolean): void {
     const { tables } = this.#stateSlots;
     const { layout } = tables;

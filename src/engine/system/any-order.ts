@@ -88,8 +88,8 @@ export function choicesFrom<Item>(
 const itemsMax = 8;
 
 /**
- * A message with its list in every order, if its sender's role declares one in `anyOrder`, or with its ties in every
- * order. The first is the message itself.
+ * A message with its list in every order, if its sender's role declares one in `anyOrder`, or with
+ * its ties in every order. The first is the message itself.
  *
  * @throws FaultlineError `FL104` if the field isn't a list, `FL109` if it has more than 8 items.
  */
@@ -120,7 +120,10 @@ export function listOrders(sender: ProcessDeclaration, message: EventData): read
   return [message, ...others.map((order) => ({ ...message, [field]: order }))];
 }
 
-/** The maximum number of ways to break the ties of one reply: as many as the longest list has orders. */
+/**
+ * The maximum number of ways to break the ties of one reply: as many as the longest list has
+ * orders.
+ */
 const tieOrdersMax = 40_320;
 
 function tieOrders(sender: string, message: EventData, ties: readonly Tie[]): readonly EventData[] {

@@ -160,7 +160,10 @@ export class ChartStates {
     return this.#examples.get(placesInForm(this.values, this.#forms.at(index)))!;
   }
 
-  /** The number of the context at an index. Undefined unless it is a record of plain data, in a state without actors. */
+  /**
+   * The number of the context at an index. Undefined unless it is a record of plain data, in a
+   * state without actors.
+   */
   contextAt(index: number): number | undefined {
     if (this.#keptAt(index)?.actors !== undefined) return undefined;
     const { tuples } = this.values;

@@ -38,7 +38,9 @@ export interface StepError {
   readonly error: FaultlineError;
 }
 
-/** Computes the starts and steps of one process's chart, and stores the steps in its `StepTable`. */
+/**
+ * Computes the starts and steps of one process's chart, and stores the steps in its `StepTable`.
+ */
 export class ChartSteps {
   /**
    * The states and transitions that the computed steps have visited, by kind of action. Answers of
@@ -146,7 +148,9 @@ export class ChartSteps {
     return this.#readsClock.has(this.chartStateOf(local));
   }
 
-  /** The number of the chart's state. For a crashed process, that of the state after its restart. */
+  /**
+   * The number of the chart's state. For a crashed process, that of the state after its restart.
+   */
   chartStateOf(local: number): number {
     const state = this.#locals.chartStateOf(local);
     return state >= 0 ? state : this.#steps.numberAfter(this.#locals.at(local).wake!.step);

@@ -33,8 +33,8 @@ import {
 type Context = Readonly<Record<string, unknown>>;
 
 /**
- * The key under which a view keeps the state that it shows. Unlike a private field, a symbol also works behind the
- * proxy of a memoizing library.
+ * The key under which a view keeps the state that it shows. Unlike a private field, a symbol also
+ * works behind the proxy of a memoizing library.
  */
 export const source = Symbol('source');
 
@@ -240,7 +240,10 @@ export function contextView(seen: Seen, slot: number): Context {
 class ContextReader implements ProxyHandler<object> {
   readonly #seen: Seen;
   readonly #slot: number;
-  /** A cache of the keys read so far. A property that follows pointers reads the same key hundreds of times. */
+  /**
+   * A cache of the keys read so far. A property that follows pointers reads the same key hundreds
+   * of times.
+   */
   #known: Map<string | undefined, readonly [number: number, value: unknown]> | undefined;
 
   constructor(seen: Seen, slot: number) {

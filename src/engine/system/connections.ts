@@ -27,8 +27,8 @@ export function closingEffects(stateSlots: StateSlots, client: number): readonly
     const message = messageTable.number(client, { ...connectionClosed, to });
     const requests = stateSlots.channelFor(message)!;
     const { slot, channel } = requests;
-    // Two `connectionClosed` in a row count as one, so a client that restarts forever without sending anything has
-    // finitely many states.
+    // Two `connectionClosed` in a row count as one, so a client that restarts forever without
+    // sending anything has finitely many states.
     const close = (value: number) =>
       channel
         .items(value)

@@ -1,4 +1,7 @@
-/** The moves and effects by which the crash of a ready-made server ends its connections: see `server-crashes.ts`. */
+/**
+ * The moves and effects by which the crash of a ready-made server ends its connections: see
+ * `server-crashes.ts`.
+ */
 import {
   lostReplies,
   requestLosses,

@@ -1,4 +1,7 @@
-/** Estimates how much long lists in contexts slow a search down, so that a budget of work still matches the time. */
+/**
+ * Estimates how much long lists in contexts slow a search down, so that a budget of work still
+ * matches the time.
+ */
 import { isObject } from '../../protocol/records.ts';
 import { membersOf } from '../../protocol/values/object-kinds.ts';
 import type { System } from './system.ts';
@@ -17,8 +20,8 @@ const workOfValue = { step: 0.5, property: 0.6 };
 /**
  * Counts the work that long lists add to the steps and properties of a system.
  *
- * It charges by the size of the data, and not by the values that were really built. How many were built depends on
- * which steps other searches have computed, and a result must not depend on that.
+ * It charges by the size of the data, and not by the values that were really built. How many were
+ * built depends on which steps other searches have computed, and a result must not depend on that.
  */
 export class DataWork {
   /** The work so far, in units of about one microsecond. */
@@ -55,8 +58,8 @@ function newestSize({ stateSlots }: System): number {
 }
 
 /**
- * Estimates the number of values in some data, taking the last item of a long list as typical. The depth is limited,
- * because objects of classes may contain themselves.
+ * Estimates the number of values in some data, taking the last item of a long list as typical. The
+ * depth is limited, because objects of classes may contain themselves.
  */
 function sizeOf(value: unknown, depth = 0): number {
   if (!isObject(value) || depth > 5) return 1;

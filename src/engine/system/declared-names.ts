@@ -119,7 +119,8 @@ function findEvents({ config, implementations, events, root }: Chart, name: stri
 /**
  * Checks the type of a stimulus against the chart of its role.
  *
- * @throws FaultlineError `FL104` if the chart of a role has no transition for the type of one of its stimuli.
+ * @throws FaultlineError `FL104` if the chart of a role has no transition for the type of one of
+ *   its stimuli.
  */
 export function requireKnownStimulus(model: Model, role: string, type: string): void {
   requireKnownName(model, {
@@ -133,7 +134,8 @@ export function requireKnownStimulus(model: Model, role: string, type: string): 
 }
 
 /**
- * Checks the names that roles use for parts of their charts: stimuli, awaited timers, failures and durable keys.
+ * Checks the names that roles use for parts of their charts: stimuli, awaited timers, failures and
+ * durable keys.
  *
  * @param contextOf - The first context of the process with this index.
  * @throws FaultlineError `FL104`.

@@ -1,6 +1,6 @@
 /**
- * The moves of the compiled system that no process starts: ticks, partitions, and the delivery, loss, duplication and
- * reordering of messages.
+ * The moves of the compiled system that no process starts: ticks, partitions, and the delivery,
+ * loss, duplication and reordering of messages.
  */
 import { canFail, faultKinds, faultKindsOn, type FaultKindOn } from '../../protocol/faults.ts';
 import { isConnection } from '../../protocol/server.ts';
@@ -191,7 +191,10 @@ function tickEffects(
   ];
 }
 
-/** The state after `count` ticks without drift. Undefined if a timer or a message is due earlier. It adds no move to the tables. */
+/**
+ * The state after `count` ticks without drift. Undefined if a timer or a message is due earlier. It
+ * adds no move to the tables.
+ */
 export function slotsLater(
   stateSlots: StateSlots,
   slots: Int32Array,
@@ -328,8 +331,8 @@ function partitionEffects(
 }
 
 /**
- * The effects of a lost message: its sender and its receiver suspect each other, since both may now wait for an answer
- * in vain.
+ * The effects of a lost message: its sender and its receiver suspect each other, since both may now
+ * wait for an answer in vain.
  */
 function lossEffects(stateSlots: StateSlots, lost: number): readonly Effect[] {
   const { from, to } = stateSlots.messageTable.message(lost);

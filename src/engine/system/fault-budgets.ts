@@ -1,4 +1,7 @@
-/** Counts faults and work against their budgets. The counts are part of the state, as the value of the environment slot. */
+/**
+ * Counts faults and work against their budgets. The counts are part of the state, as the value of
+ * the environment slot.
+ */
 import {
   allFaultKinds,
   budgetOf,
@@ -101,7 +104,9 @@ export class FaultBudgets {
     return counts || (use === 'crash' && this.#atOnce < Infinity);
   }
 
-  /** The number of faults of each kind. Faults without any limit aren't counted: see `isCounted`. */
+  /**
+   * The number of faults of each kind. Faults without any limit aren't counted: see `isCounted`.
+   */
   counts(value: number): FaultCounts {
     const { counts } = this.#records.valueOf(value);
     const timesOf = (use: FaultKind): number => {

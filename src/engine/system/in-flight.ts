@@ -31,7 +31,10 @@ export function inFlight(seen: Seen, type: string | undefined): readonly Envelop
   });
 }
 
-/** An array whose items are computed when one is first used. Unlike a proxy, it works with `structuredClone`. */
+/**
+ * An array whose items are computed when one is first used. Unlike a proxy, it works with
+ * `structuredClone`.
+ */
 function lazyList<Item>(length: number, compute: () => Item[]): Item[] {
   let known: Item[] | undefined;
   const items = () => (known ??= compute());
@@ -56,7 +59,8 @@ function listMessages(seen: Seen, type: string | undefined): Envelope[] {
   const envelopes: Envelope[] = [];
   for (const { key, question: asked, itemsAt } of messageQuestions(stateSlots, type)) {
     ask({ key, side, question: asked });
-    // The view of an earlier step of a run lacks the channels that were first used after it. They were empty.
+    // The view of an earlier step of a run lacks the channels that were first used after it. They
+    // were empty.
     for (const item of itemsAt(slots[asked.slot] ?? 0)) {
       const envelope = messageTable.envelope(messageTable.messageOf(item));
       envelopes.push(

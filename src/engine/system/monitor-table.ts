@@ -155,8 +155,8 @@ export class MonitorTable {
   }
 
   /**
-   * The number of the state that follows `value` after the observations of a step. If they lead through a state tagged
-   * `violation`, the monitor stays there.
+   * The number of the state that follows `value` after the observations of a step. If they lead
+   * through a state tagged `violation`, the monitor stays there.
    */
   hearAll(value: number, observations: readonly number[]): number {
     const passed = [this.state(value)];

@@ -17,8 +17,8 @@ export interface Effect {
 }
 
 /**
- * How an effect on a process divides into independent effects on its local state and on the messages from each sender. The
- * symbolic search is much faster if it can keep these apart.
+ * How an effect on a process divides into independent effects on its local state and on the
+ * messages from each sender. The symbolic search is much faster if it can keep these apart.
  */
 export type EffectParts =
   /** The effect reads and changes only the local state. */
@@ -51,8 +51,8 @@ export interface Move {
 /**
  * Stores all moves in one array of integers.
  *
- * A run holds the moves of one slot value. `kernel/fields.ts` has the layout of a run, a move and an effect. The actions
- * of its stuttering steps follow its end.
+ * A run holds the moves of one slot value. `kernel/fields.ts` has the layout of a run, a move and
+ * an effect. The actions of its stuttering steps follow its end.
  */
 export class Arena {
   /** The encoded moves. The array is replaced when it grows. */

@@ -1,6 +1,6 @@
 /**
- * Represents the messages in flight as integers. Each message, each content of an unordered inbox and each content of a
- * fifo channel gets a number, so that a state only stores these numbers.
+ * Represents the messages in flight as integers. Each message, each content of an unordered inbox
+ * and each content of a fifo channel gets a number, so that a state only stores these numbers.
  */
 import { FaultlineError } from '../../base/errors.ts';
 import type { Envelope } from '../../protocol/role.ts';
@@ -365,7 +365,10 @@ interface Content {
   readonly cut: boolean;
   /** Whether the channel's receiver is down or paused. Only recorded if delays are limited. */
   readonly receiverStopped: boolean;
-  /** Whether the channel belongs to a closed connection, and so loses every message: see `closingEffects`. */
+  /**
+   * Whether the channel belongs to a closed connection, and so loses every message: see
+   * `closingEffects`.
+   */
   readonly closed: boolean;
 }
 

@@ -114,7 +114,8 @@ export class ObsoleteMessages {
   /**
    * Whether a message is dropped in a local state. If so, its verification begins.
    *
-   * @throws FaultlineError `FL409` if the role's function throws an error or doesn't return a boolean.
+   * @throws FaultlineError `FL409` if the role's function throws an error or doesn't return a
+   *   boolean.
    */
   drops(asked: MessageAt): boolean {
     const { process, local, message } = asked;

@@ -205,7 +205,10 @@ class AskedProperty implements Query {
     stateSlots.queries.push(this);
   }
 
-  /** @throws FaultlineError `FL302` if the result depends on anything else than the data of the states. */
+  /**
+   * @throws FaultlineError `FL302` if the result depends on anything else than the data of the
+   *   states.
+   */
   readonly examine: Examine = (states, ask, count, tally) => {
     const report = this.#reporting(ask);
     const answered = this.#first(states, { ask: report, count, tally });
@@ -475,7 +478,8 @@ class AskedProperty implements Query {
   ): boolean | number {
     const stateSlots = this.#stateSlots;
     stateSlots.propertyValues.trim();
-    // A memoized selector may keep a view, and read it while the property is asked about another state.
+    // A memoized selector may keep a view, and read it while the property is asked about another
+    // state.
     let isCurrent = true;
     const view = (side: 0 | 1): View => {
       const { slotCount } = stateSlots.tables;
@@ -533,7 +537,10 @@ class AskedProperty implements Query {
   }
 }
 
-/** Refuses `Date.now()` in a property. It would give the real date, at which every deadline of the model has long passed. */
+/**
+ * Refuses `Date.now()` in a property. It would give the real date, at which every deadline of the
+ * model has long passed.
+ */
 function withoutDate<Result>(ask: () => Result): Result {
   const names = new Set<string>();
   const { value, failure } = withoutClock(ask, names);

@@ -1,4 +1,7 @@
-/** The moves of the compiled system that a process makes without a message, such as a timeout, a stimulus or a crash. */
+/**
+ * The moves of the compiled system that a process makes without a message, such as a timeout, a
+ * stimulus or a crash.
+ */
 import { faultKindsOn, type FaultKindOn } from '../../protocol/faults.ts';
 import { emptyDisk } from '../../protocol/role.ts';
 import type { Timer } from '../statechart/local-state.ts';
@@ -62,7 +65,8 @@ export class ProcessMoves {
     const table = this.#steps.table(index);
     if (!table.timers.isDue(local, timer)) return [];
     const trigger = table.triggerLike({ kind: 'timer', id: timer.id });
-    // This throws if the timer awaits a misspelled process, which would otherwise seem to send heartbeats forever.
+    // This throws if the timer awaits a misspelled process, which would otherwise seem to send
+    // heartbeats forever.
     if (table.timers.isFailure(local, trigger)) awaitedBy(this.#steps, { index, local }, timer);
     const action = this.#actionOn(index, local, trigger);
     const outcome = table.take(local, trigger);

@@ -116,7 +116,10 @@ export class ProcessStates {
     return this.#chartStates.at(local);
   }
 
-  /** Whether the process is up, no fault is active, no clock runs, and it restarts with its first input. */
+  /**
+   * Whether the process is up, no fault is active, no clock runs, and it restarts with its first
+   * input.
+   */
   isHealthy(local: number): boolean {
     const state = this.#chartStates.at(local);
     return state >= 0 && this.#healthy.at(state) === local + 1;

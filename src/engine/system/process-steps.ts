@@ -1,6 +1,6 @@
 /**
- * Turns a step of a chart into moves of the compiled system: one for the whole step, and one for each way in which a
- * crash can interrupt it.
+ * Turns a step of a chart into moves of the compiled system: one for the whole step, and one for
+ * each way in which a crash can interrupt it.
  */
 import { FaultlineError, inStep } from '../../base/errors.ts';
 import {
@@ -204,7 +204,10 @@ export class ProcessSteps {
     return [...whole, ...this.#cutMoves(step)];
   }
 
-  /** The variants of a move whose messages a partition may drop in one direction: see `suspicionsAtSend`. */
+  /**
+   * The variants of a move whose messages a partition may drop in one direction: see
+   * `suspicionsAtSend`.
+   */
   #withSuspicions({ index, outcome, inbox }: ProcessStep, move: Move): readonly Move[] | undefined {
     const { stateSlots } = this;
     return suspicionsAtSend(stateSlots, index, outcome.step)?.map(({ suspects, condition }) => ({
@@ -218,7 +221,10 @@ export class ProcessSteps {
     }));
   }
 
-  /** The effects on fifo channels when their receiver stops receiving. Empty when delays are unlimited. */
+  /**
+   * The effects on fifo channels when their receiver stops receiving. Empty when delays are
+   * unlimited.
+   */
   stopReceiving(index: number): readonly Effect[] {
     return this.#channelEffects(index, true);
   }
@@ -275,7 +281,10 @@ export class ProcessSteps {
     return [whole, ...cuts.sort((one, other) => (one.text < other.text ? -1 : 1))];
   }
 
-  /** Every way in which a crash can interrupt a step. In a queue, no message arrives without those before it. */
+  /**
+   * Every way in which a crash can interrupt a step. In a queue, no message arrives without those
+   * before it.
+   */
   #cutsOf(index: number, step: LocalStep, written: Context): readonly CutOff[] {
     const { model } = this.stateSlots;
     const { monitors, processes } = model;

@@ -1,6 +1,6 @@
 /**
- * Gives each local state of a process a number, and remembers the steps between them. So XState computes each step
- * once, however many global states contain it.
+ * Gives each local state of a process a number, and remembers the steps between them. So XState
+ * computes each step once, however many global states contain it.
  */
 import { FaultlineError } from '../../base/errors.ts';
 import { isInScope, limitOf } from '../../protocol/faults.ts';
@@ -301,7 +301,8 @@ export class ProcessTable {
   /**
    * The step that the process takes on a trigger.
    *
-   * @param trigger - One of `stimuli`, the trigger of a message, `restart`, {@link amnesia}, or from `triggerLike`.
+   * @param trigger - One of `stimuli`, the trigger of a message, `restart`, {@link amnesia}, or
+   *   from `triggerLike`.
    * @throws FaultlineError `FL901` for a restart of a process that is not down.
    */
   take(local: number, trigger: Trigger): NumberedStep {
@@ -339,7 +340,10 @@ export class ProcessTable {
     return this.#chartSteps.readsClock(local, trigger);
   }
 
-  /** Whether any step that was tried in a local state reads the clock. For a crashed process, that is its restart. */
+  /**
+   * Whether any step that was tried in a local state reads the clock. For a crashed process, that
+   * is its restart.
+   */
   hasClockRead(local: number): boolean {
     return this.local(local).wake?.readsClock === true || this.#chartSteps.hasClockRead(local);
   }
@@ -376,8 +380,10 @@ export class ProcessTable {
   /**
    * The local state after a crash: it keeps the durable context and the step of a later restart.
    *
-   * @param context - The context at the time of the crash, or `emptyDisk`. Default: the current context.
-   * @param before - If the crash interrupts a step that leads to `local`, the local state before that step.
+   * @param context - The context at the time of the crash, or `emptyDisk`. Default: the current
+   *   context.
+   * @param before - If the crash interrupts a step that leads to `local`, the local state before
+   *   that step.
    */
   crash(local: number, context?: Context, before = local): number {
     const { durable } = this.declaration;
@@ -425,8 +431,8 @@ export class ProcessTable {
   }
 
   /**
-   * The clock after a crash. A crash stops all timers, unless the process stores them. The stored timers that a restart
-   * would start keep running.
+   * The clock after a crash. A crash stops all timers, unless the process stores them. The stored
+   * timers that a restart would start keep running.
    */
   #clockWhileDown(local: number, recovered: Context): Clock {
     const from = this.local(local);
@@ -633,8 +639,8 @@ export class ProcessTable {
   #up(state: number, condition: ProcessCondition): number {
     const known = this.locals.findUp(state, condition);
     if (known >= 0) return known;
-    // The durable data must be JSON in every state, because a real process would write it now, whether it crashes or
-    // not.
+    // The durable data must be JSON in every state, because a real process would write it now,
+    // whether it crashes or not.
     const { durable } = this.declaration;
     if (durable.length > 0)
       this.#forms.requireJson(

@@ -7,8 +7,8 @@ import type { TimerChanges } from './time/clock.ts';
 type Server = Pick<ProcessDeclaration, 'server'>;
 
 /**
- * Whether a crash can interrupt the steps of a process. A server with connections needs no such crashes: its steps are
- * atomic, and a crash after one can lose its messages.
+ * Whether a crash can interrupt the steps of a process. A server with connections needs no such
+ * crashes: its steps are atomic, and a crash after one can lose its messages.
  */
 export function cutsSteps({ faults }: Pick<Model, 'faults'>, { server }: Server): boolean {
   return faults.crash?.cutsBroadcast === true && server?.connection === undefined;

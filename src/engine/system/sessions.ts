@@ -33,7 +33,9 @@ export function laterSessionsOf(client: ProcessId): SessionTimer {
   return { id: '', client };
 }
 
-/** The servers that need to know which processes could pass on the requests of a restarted client. */
+/**
+ * The servers that need to know which processes could pass on the requests of a restarted client.
+ */
 export function serversBehindRelays({ processes, faults }: Model): readonly ProcessDeclaration[] {
   if (faults.crash?.restart !== true || processes.length < 3) return [];
   return processes.filter((one) => needsMarks(one) && !hasEarlierRules(one));

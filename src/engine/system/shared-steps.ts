@@ -58,7 +58,8 @@ export class SharedSteps {
   #undo: (() => void)[] | undefined;
 
   /**
-   * @param stepsMax - The maximum number of steps to keep for a process. A model with a bug can lead it through ever new states.
+   * @param stepsMax - The maximum number of steps to keep for a process. A model with a bug can
+   *   lead it through ever new states.
    * @throws FaultlineError of `stepperOf`.
    */
   constructor(processes: readonly ProcessDeclaration[], stepsMax = 200_000) {

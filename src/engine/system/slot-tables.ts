@@ -57,8 +57,8 @@ export class SlotTables {
   /** The start of each page in `cells`. */
   directory: Int32Array;
   /**
-   * Two integers for each result: the result, and how the hash of the state changes. A page has 32 of them. All pages without
-   * results share page 0, which is `unknown`.
+   * Two integers for each result: the result, and how the hash of the state changes. A page has 32
+   * of them. All pages without results share page 0, which is `unknown`.
    */
   cells: Int32Array;
 
@@ -101,7 +101,8 @@ export class SlotTables {
   }
 
   /**
-   * Adds slots and returns the index of the first. Add them together if you can: all tables are laid out anew.
+   * Adds slots and returns the index of the first. Add them together if you can: all tables are
+   * laid out anew.
    *
    * @param zeroIsNothing - Whether the value 0 contributes nothing to the hash. Such a slot can be
    * added after states have been stored, without changing their hashes.
@@ -171,7 +172,9 @@ export class SlotTables {
     return this.cells[2 * ((this.directory[at] as number) + (value & (pageSize - 1)))] as number;
   }
 
-  /** The stored results of an operator that aren't `disabled`. Each value is followed by its result. */
+  /**
+   * The stored results of an operator that aren't `disabled`. Each value is followed by its result.
+   */
   results(operator: number): Int32Array {
     const found: number[] = [];
     const base = this.operatorBase[operator] as number;

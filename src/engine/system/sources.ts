@@ -18,7 +18,10 @@ import { isTimerCalled, type Action } from './action.ts';
 import { matchesType } from '../statechart/chart.ts';
 import { eventsIn, requireKnownName } from './declared-names.ts';
 
-/** The type of the stimulus, or the name of the timer, that starts a step. Undefined for any other action. */
+/**
+ * The type of the stimulus, or the name of the timer, that starts a step. Undefined for any other
+ * action.
+ */
 export function sourceNameOf(action: Action): string | undefined {
   if (action.kind === 'stimulus') return action.event.type;
   return action.kind === 'timeout' ? action.timer : undefined;
@@ -70,7 +73,10 @@ function hasSource({ processes }: Model, { role, name }: SourceBudget): boolean 
   });
 }
 
-/** The stimuli and timers of a role. If its stimuli depend on the state, any event of its chart may be one. */
+/**
+ * The stimuli and timers of a role. If its stimuli depend on the state, any event of its chart may
+ * be one.
+ */
 function sourcesIn(
   players: readonly ProcessDeclaration[],
   chart: ProcessDeclaration['chart'],
@@ -122,7 +128,10 @@ function readBudgets(model: Model, budgets: Budgets | undefined): readonly Sourc
   return list;
 }
 
-/** Requires that a budget names a stimulus or a timer of its role, with these parameters or with others. */
+/**
+ * Requires that a budget names a stimulus or a timer of its role, with these parameters or with
+ * others.
+ */
 function requireSource(model: Model, budget: SourceBudget): void {
   const { role, name } = budget;
   const players = model.processes.filter((one) => one.role === role);

@@ -21,8 +21,8 @@ export interface ProcessRecord {
   /** XState's state value; null for a crashed process. */
   readonly state: unknown;
   /**
-   * The context as JSON. For a crashed process: the context after a restart, with the durable part as the
-   * crash left it.
+   * The context as JSON. For a crashed process: the context after a restart, with the durable part
+   * as the crash left it.
    */
   readonly context: Readonly<Record<string, unknown>>;
   /** The names of the running timers. */
@@ -65,7 +65,10 @@ export interface StateRecord {
   readonly partition?: string;
 }
 
-/** Converts a state of a compiled system to plain data. Slots may have been added since it was found. */
+/**
+ * Converts a state of a compiled system to plain data. Slots may have been added since it was
+ * found.
+ */
 export function stateRecord(system: System, found: Int32Array): StateRecord {
   const { stateSlots } = system;
   const slots = new Int32Array(system.layout.slotCount);

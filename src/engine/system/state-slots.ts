@@ -294,7 +294,10 @@ export class StateSlots {
     );
   }
 
-  /** The number of the context of a chart's state in {@link values}, if it has one: see `ChartStates.contextAt`. */
+  /**
+   * The number of the context of a chart's state in {@link values}, if it has one: see
+   * `ChartStates.contextAt`.
+   */
   contextOf({ states }: ProcessTable | MonitorTable, state: number): number | undefined {
     return state >= 0 && states.values === this.values ? states.contextAt(state) : undefined;
   }
@@ -327,7 +330,9 @@ export class StateSlots {
     return value;
   }
 
-  /** Like {@link pairValue}, but without obsolete messages and surplus copies, if they are dropped. */
+  /**
+   * Like {@link pairValue}, but without obsolete messages and surplus copies, if they are dropped.
+   */
   reducedValue(process: number, local: number, inbox: number): number {
     const live = this.obsolete?.without(process, local, inbox) ?? inbox;
     return this.pairValue(process, local, this.inboxes.capped(live));
@@ -390,7 +395,10 @@ export class StateSlots {
     ];
   }
 
-  /** The effects of a message on the servers that wait to hear from a restarted client: see `withRelay`. */
+  /**
+   * The effects of a message on the servers that wait to hear from a restarted client: see
+   * `withRelay`.
+   */
   #relaying(sender: number, to: string): readonly Effect[] {
     const { processes } = this.model;
     const from = processes[sender]!.id;
@@ -513,7 +521,10 @@ export class StateSlots {
     };
   }
 
-  /** The items of a channel that can arrive next: its head, and the concurrent calls that can overtake it. */
+  /**
+   * The items of a channel that can arrive next: its head, and the concurrent calls that can
+   * overtake it.
+   */
   offeredBy({ channel, isConcurrent }: ChannelSlot, value: number): readonly number[] {
     const items = channel.items(value);
     if (!isConcurrent || items.length < 2) return items.slice(0, 1);
@@ -540,8 +551,8 @@ export class StateSlots {
   }
 
   /**
-   * Makes room for a value of a channel, registers the operator that delivers its next message, and returns
-   * the value.
+   * Makes room for a value of a channel, registers the operator that delivers its next message, and
+   * returns the value.
    */
   queueValue(slot: number, value: number): number {
     const { tables } = this;
@@ -622,7 +633,10 @@ export class StateSlots {
     return this.effect(`add ${item}`, to, add, { kind: 'messages', sender: from, apply });
   }
 
-  /** In a `set` network, a connection merges a message with an equal one directly ahead of it, so that retries stay finite. */
+  /**
+   * In a `set` network, a connection merges a message with an equal one directly ahead of it, so
+   * that retries stay finite.
+   */
   #push({ slot, channel }: ChannelSlot, item: number): Effect {
     const { messageTable, model } = this;
     const isRepeated = (last: number | undefined) =>

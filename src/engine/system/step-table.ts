@@ -1,6 +1,6 @@
 /**
- * Stores the computed steps of one chart in lists of integers, because a search can have millions of them. It also
- * lists the steps that verify that merged states behave alike.
+ * Stores the computed steps of one chart in lists of integers, because a search can have millions
+ * of them. It also lists the steps that verify that merged states behave alike.
  */
 import { withClocksReplaced } from '../../protocol/without-clock.ts';
 import { IntList } from '../explore/int-list.ts';
@@ -34,8 +34,8 @@ interface Comparing {
   /** A text for what user code computes from a state outside of any step, such as its stimuli. */
   readonly restingText?: (state: LocalState) => string;
   /**
-   * Whether all stimuli of a state are compared in one trial. A trial for each would take longer than most of their
-   * steps.
+   * Whether all stimuli of a state are compared in one trial. A trial for each would take longer
+   * than most of their steps.
    */
   readonly joinsStimuli?: boolean;
 }
@@ -252,7 +252,10 @@ export class StepTable {
     return tried === 0 ? others : [...this.stimuliIn(state).slice(0, tried), ...others];
   }
 
-  /** The triggers of the known steps from a state, except for the stimuli that were tried in their order. */
+  /**
+   * The triggers of the known steps from a state, except for the stimuli that were tried in their
+   * order.
+   */
   #otherTriggers(state: number): readonly Trigger[] {
     const triggers: Trigger[] = [];
     const links = this.#links;

@@ -87,7 +87,10 @@ export function stepFor(
   return { action: system.action(id), id, slots: later };
 }
 
-/** The step with this index in {@link stepsFrom}. A negative number stands for a stretch of time: -450 lets 450 ticks pass. */
+/**
+ * The step with this index in {@link stepsFrom}. A negative number stands for a stretch of time:
+ * -450 lets 450 ticks pass.
+ */
 export function stepAt(
   system: System,
   slots: Int32Array,
@@ -128,8 +131,8 @@ function statesIn(system: System, sink: Successors): { id: number; slots: Int32A
 }
 
 /**
- * Finds the step with this action. If several actions differ only in the order of a message's fields, it is the one with
- * the same label.
+ * Finds the step with this action. If several actions differ only in the order of a message's
+ * fields, it is the one with the same label.
  */
 export function stepWith<Step extends { readonly action: Action }>(
   steps: readonly Step[],
@@ -145,7 +148,10 @@ export function stepWith<Step extends { readonly action: Action }>(
   );
 }
 
-/** Like {@link jsonKey}, for older trace files: they have `{}` for a Map or a Set, and null for `NaN`. */
+/**
+ * Like {@link jsonKey}, for older trace files: they have `{}` for a Map or a Set, and null for
+ * `NaN`.
+ */
 function lossyKey(action: Action): string {
   const written = (_: string, part: unknown) => (typeof part === 'bigint' ? `${part}n` : part);
   return jsonKey(JSON.parse(JSON.stringify(action, written)));

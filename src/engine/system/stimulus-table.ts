@@ -1,6 +1,6 @@
 /**
- * Lists the events that the environment can send to a process in each of its states, and verifies that a role's
- * `stimuli` function is pure.
+ * Lists the events that the environment can send to a process in each of its states, and verifies
+ * that a role's `stimuli` function is pure.
  */
 import { FaultlineError } from '../../base/errors.ts';
 import type { Model } from '../../protocol/model.ts';
@@ -171,8 +171,8 @@ export class StimulusTable {
   }
 
   /**
-   * Calls the role's function with a writable copy of the context, to detect writes. Outside strict mode, and inside
-   * `try`, a write to the frozen context goes unnoticed.
+   * Calls the role's function with a writable copy of the context, to detect writes. Outside strict
+   * mode, and inside `try`, a write to the frozen context goes unnoticed.
    */
   #requireNoWrites(snapshot: LocalState['snapshot']): void {
     try {

@@ -238,8 +238,8 @@ describe('System', () => {
       });
       return explored(protocol).search.progress().distinct;
     });
-    // At first, the poller has one tick left and the sleeper two. Then the poller is due or not, while
-    // the sleeper has one tick left or none, or is awake.
+    // At first, the poller has one tick left and the sleeper two. Then the poller is due or not,
+    // while the sleeper has one tick left or none, or is awake.
     expect(counts).toEqual([7, 7, 7]);
   });
 

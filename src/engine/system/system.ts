@@ -116,8 +116,8 @@ export class System {
   }
 
   /**
-   * The plain functions that charts use as actions, which are not called, and the writes to variables outside the state,
-   * sorted. A verdict assumes that they do nothing to the protocol.
+   * The plain functions that charts use as actions, which are not called, and the writes to
+   * variables outside the state, sorted. A verdict assumes that they do nothing to the protocol.
    */
   get assumed(): readonly string[] {
     const { processes, monitors, model } = this.stateSlots;
@@ -127,8 +127,8 @@ export class System {
   }
 
   /**
-   * The promises and observables whose failure was not explored, sorted: no role declares their errors,
-   * and the chart has no `onError`.
+   * The promises and observables whose failure was not explored, sorted: no role declares their
+   * errors, and the chart has no `onError`.
    */
   get unfailing(): readonly string[] {
     const { processes } = this.stateSlots;
@@ -150,7 +150,10 @@ export class System {
     return (this.#timeless[id] ??= withoutTimes(this.action(id)));
   }
 
-  /** The index of the process that takes a step in an action. Undefined for faults, and for actions of the environment. */
+  /**
+   * The index of the process that takes a step in an action. Undefined for faults, and for actions
+   * of the environment.
+   */
   processOf(id: number): number | undefined {
     return this.moves.steps.actions.startedBy(id)?.process;
   }
@@ -336,8 +339,9 @@ export class System {
   }
 
   /**
-   * The initial states for a choice of inputs and of offsets of the clocks. There are several if crashes can interrupt first steps, or if monitors
-   * depend on the order in which processes take them. The first state is for whole steps in the order of the declaration.
+   * The initial states for a choice of inputs and of offsets of the clocks. There are several if
+   * crashes can interrupt first steps, or if monitors depend on the order in which processes take
+   * them. The first state is for whole steps in the order of the declaration.
    */
   #startStates(choices: readonly number[], offsets: readonly number[]): readonly Int32Array[] {
     const { steps } = this.moves;

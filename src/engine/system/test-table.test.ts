@@ -8,9 +8,11 @@ import { DecisionTree, type Examine } from './decision-tree.ts';
 import { Layout } from './layout.ts';
 
 /**
- * Stores the results of a predicate for random steps, and compares what the kernel finds with the predicate.
+ * Stores the results of a predicate for random steps, and compares what the kernel finds with the
+ * predicate.
  *
- * @param valueMax - The largest slot value. All four slots start with smaller ones, so classes are added later.
+ * @param valueMax - The largest slot value. All four slots start with smaller ones, so classes are
+ *   added later.
  * @returns The number of steps of which the kernel knew that they satisfy the predicate.
  */
 function knownSteps(predicate: Examine, valueMax: number): number {
@@ -44,7 +46,10 @@ function knownSteps(predicate: Examine, valueMax: number): number {
   return known;
 }
 
-/** Compares remainders of the slots before and after. Asks about the last slot only after large values, which come late. */
+/**
+ * Compares remainders of the slots before and after. Asks about the last slot only after large
+ * values, which come late.
+ */
 const remaindersAgree =
   (divisor: number): Examine =>
   ([before, after], ask) => {

@@ -29,7 +29,10 @@ export function isCoverable(property: Property): boolean {
   return !isLiveness(property) && !hasTrait(property, 'readsDeadlocks');
 }
 
-/** The types of the messages in flight that these functions have read so far. Undefined stands for all types. */
+/**
+ * The types of the messages in flight that these functions have read so far. Undefined stands for
+ * all types.
+ */
 export function typesReadBy(queries: readonly Query[]): ReadonlySet<string | undefined> {
   const subjects = queries.flatMap(({ asked }) => [...asked.values()].map((one) => one.subject));
   return new Set(
@@ -101,8 +104,8 @@ interface PathFinder extends Pick<Explored, 'store'> {
 const samplesMax = 500;
 
 /**
- * Whether a search is proved to have infinitely many states, because messages pile up on the path to one of its last states.
- * False proves nothing.
+ * Whether a search is proved to have infinitely many states, because messages pile up on the path
+ * to one of its last states. False proves nothing.
  *
  * Cost: a look at {@link samplesMax} states, and at the states of one path.
  */

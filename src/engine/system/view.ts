@@ -153,8 +153,8 @@ function tallying(seen: Seen, processes: ProcessView[]): ProcessView[] {
     value(this: ProcessView[], test: ProcessTest, owner?: unknown) {
       const tallied: ProcessTest = (...given) => {
         const { readsOnce = false } = seen;
-        // The cache of reads is off within the test, because the test's questions are recorded apart from those of the
-        // property.
+        // The cache of reads is off within the test, because the test's questions are recorded
+        // apart from those of the property.
         seen.readsOnce = false;
         try {
           return tally.count(test, 1, () => Boolean(test.apply(owner, given))) === 1;
@@ -219,7 +219,10 @@ function reaches(seen: Seen, from: string, to: string): boolean {
   ) as boolean;
 }
 
-/** The counts of faults. Reading a count that the states don't record throws an error, instead of giving a wrong 0. */
+/**
+ * The counts of faults. Reading a count that the states don't record throws an error, instead of
+ * giving a wrong 0.
+ */
 function countedFaults(model: Model, counts: FaultCounts): FaultCounts {
   const uncounted = allFaultKinds.filter((kind) => !isCounted(model, kind));
   if (uncounted.length === 0) return counts;

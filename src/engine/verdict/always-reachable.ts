@@ -59,7 +59,10 @@ export function goalSearchOf(system: System, name: string, { holds }: AlwaysReac
   return new GoalSearch(system, (slots) => isGoal(packedState(system, slots), 0));
 }
 
-/** Each of the two passes beyond the bounds gives up after this many expansions, which take some seconds. */
+/**
+ * Each of the two passes beyond the bounds gives up after this many expansions, which take some
+ * seconds.
+ */
 export const expansionsMax = 100_000;
 
 /** @param leads - For each state, 1 if it is known to lead to the goal. */

@@ -12,8 +12,9 @@ const statesPerPart = 4096;
 const bytesPerKey = 80;
 
 /**
- * The graph of a complete search, in which each step leads to the first stored state that equals its target apart from
- * the counters of budgets. A step beyond a budget then has a target, too, unless it leads to a new state.
+ * The graph of a complete search, in which each step leads to the first stored state that equals
+ * its target apart from the counters of budgets. A step beyond a budget then has a target, too,
+ * unless it leads to a new state.
  *
  * Cost: one entry in a `Map` for each state that differs in more than these counters.
  */

@@ -16,8 +16,9 @@ export interface Checkpoint {
   /** Whether it is time to save again. Called regularly. */
   readonly isDue: () => boolean;
   /**
-   * Called when the saved check can't be continued although the options are the same, because another version of the
-   * checker has saved it. The check then starts from the beginning. Without this function, it is an error.
+   * Called when the saved check can't be continued although the options are the same, because
+   * another version of the checker has saved it. The check then starts from the beginning. Without
+   * this function, it is an error.
    */
   readonly startAgain?: (reason: OutdatedSearch) => void;
   /** Saves the check. Also called at the end, if a property is undecided or a limit was reached. */
@@ -102,7 +103,8 @@ const choice = /^the (?:protocol|mutation|parameter ".*")$/;
 /**
  * Requires that a saved check was of the same model.
  *
- * @throws FaultlineError `FL406` with the first difference; OutdatedSearch if it may be due to another version.
+ * @throws FaultlineError `FL406` with the first difference; OutdatedSearch if it may be due to
+ *   another version.
  */
 export function requireSameModel(
   { model: saved, isOfOtherVersion }: SavedCheck,

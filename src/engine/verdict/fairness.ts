@@ -90,7 +90,10 @@ export function fairnessByProcess(
   });
 }
 
-/** A ready-made server eventually ends a lag or a failover. The user hasn't written these steps, and can't know them. */
+/**
+ * A ready-made server eventually ends a lag or a failover. The user hasn't written these steps, and
+ * can't know them.
+ */
 function fairRecoveries(model: Model, fairness: readonly Fairness[]): readonly Fairness[] {
   if (fairness.length === 0) return [];
   const isMissing = (kind: ActionClass['kind']) =>
@@ -112,7 +115,9 @@ function requireProcess(ids: readonly string[], process: string | undefined): vo
   );
 }
 
-/** Requires that a chart has a transition for a message or an event, or receives it as a stimulus. */
+/**
+ * Requires that a chart has a transition for a message or an event, or receives it as a stimulus.
+ */
 function requireReceived(model: Model, what: 'message' | 'event', type: string | undefined): void {
   if (type === undefined) return;
   if (model.processes.some(({ stimuli }) => stimuli.some((stimulus) => stimulus.type === type)))
@@ -140,7 +145,10 @@ export function requireFoundFields(
   for (const { of } of fairness) if (of.kind === 'stimulus') requireFields(found, of);
 }
 
-/** Requires that the stimuli of an assumption have the fields that `each` names, if there are any such stimuli. */
+/**
+ * Requires that the stimuli of an assumption have the fields that `each` names, if there are any
+ * such stimuli.
+ */
 function requireFields(
   stimuli: ProcessDeclaration['stimuli'],
   { event, each }: StimulusClass,
@@ -256,9 +264,9 @@ function isMeant(given: string | undefined, name: string): boolean {
 }
 
 /**
- * Identifies the class of an action within one assumption. Each message is a class of its own, by sender,
- * receiver and content, and so is each timer, each actor that answers, and with `each`, each choice of a stimulus. All other
- * actions form one class.
+ * Identifies the class of an action within one assumption. Each message is a class of its own, by
+ * sender, receiver and content, and so is each timer, each actor that answers, and with `each`,
+ * each choice of a stimulus. All other actions form one class.
  */
 function classKey(action: Action, data: unknown, timer: string | undefined): string {
   const { kind } = action;
@@ -395,8 +403,9 @@ export interface CycleActions {
 }
 
 /**
- * Explains why a cycle is fair, with one phrase for each relevant assumption, or what makes it unfair. It looks only at
- * the cycle, not at the search. The last phrase lists the actions that are always enabled but not assumed to be fair.
+ * Explains why a cycle is fair, with one phrase for each relevant assumption, or what makes it
+ * unfair. It looks only at the cycle, not at the search. The last phrase lists the actions that are
+ * always enabled but not assumed to be fair.
  */
 export function judgeCycle(
   system: ActionNumbers,

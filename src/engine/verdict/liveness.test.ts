@@ -57,8 +57,9 @@ describe('A liveness check', () => {
   it('counts the memory of transitions and derived data', () => {
     const fair = walk([weak(going)]);
     const none = { ...walk([]), properties: {} };
-    // The property takes 1 byte per state for its truth, and the graph 8. Its list of transitions has room for 16, with
-    // 8 bytes each, and can grow next, which needs 2.5 times its memory. The list of cycles is empty and takes 4 bytes.
+    // The property takes 1 byte per state for its truth, and the graph 8. Its list of transitions
+    // has room for 16, with 8 bytes each, and can grow next, which needs 2.5 times its memory. The
+    // list of cycles is empty and takes 4 bytes.
     expect(checkSync(fair).bytes - checkSync(none).bytes).toBe(4 * (1 + 8) + 2.5 * 8 * 16 + 4);
   });
 
@@ -190,7 +191,10 @@ const fair = (kind: 'weak' | 'strong', timer: string): ProcessFairness => ({
   of: { kind: 'timeout', process: 'a', timer },
 });
 
-/** Judges a cycle of two states in which these timers run, named by one letter each, and the one that fires in each. */
+/**
+ * Judges a cycle of two states in which these timers run, named by one letter each, and the one
+ * that fires in each.
+ */
 function judged(fairness: readonly ProcessFairness[], enabled: readonly string[], taken: string) {
   const action = (id: number): Action => ({
     kind: 'timeout',

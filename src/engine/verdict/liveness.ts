@@ -45,7 +45,10 @@ import type { CutOff } from './verdict.ts';
 // other tasks.
 const statesPerPart = 1024;
 
-/** Why a liveness property is undecided if all fair behaviors leave the bounds while they could still violate it. */
+/**
+ * Why a liveness property is undecided if all fair behaviors leave the bounds while they could
+ * still violate it.
+ */
 export const nothingInBounds = 'no behavior stays within the bounds';
 
 /**
@@ -119,7 +122,10 @@ export class LivenessCheck {
     return 'more';
   }
 
-  /** Looks briefly for violations among the first states of a search that has ended early. It never proves a property. */
+  /**
+   * Looks briefly for violations among the first states of a search that has ended early. It never
+   * proves a property.
+   */
   findViolationsSoFar(): void {
     const { explored, store } = this.#search;
     const { queries } = this.#system.stateSlots;
@@ -242,8 +248,8 @@ export class LivenessCheck {
   }
 
   /**
-   * Finds a fair behavior that violates the property. In a bounded search, also a path that violates it
-   * however it continues.
+   * Finds a fair behavior that violates the property. In a bounded search, also a path that
+   * violates it however it continues.
    */
   *#violation(question: Question): Pausable<Lasso | Prefix | undefined, Bytes> {
     const lasso = yield* this.#lasso(question);
@@ -253,8 +259,8 @@ export class LivenessCheck {
   }
 
   /**
-   * Whether "no violation found" is meaningful in a bounded search: a fair behavior stays within the bounds,
-   * or behaviors that leave them can't violate the property anymore.
+   * Whether "no violation found" is meaningful in a bounded search: a fair behavior stays within
+   * the bounds, or behaviors that leave them can't violate the property anymore.
    */
   *#isMeaningful(question: Question): Pausable<boolean, Bytes> {
     if (!(yield* isLeftOpen(question))) return true;
@@ -422,12 +428,16 @@ export interface CompiledLiveness {
   /** The user's functions that define the propositions, in the order of their bits. */
   readonly predicates: readonly StatePredicate<View>[];
   readonly fairness: readonly ProcessFairness[];
-  /** Present for `alwaysReachable`, which no single behavior violates. Its goal is the only proposition. */
+  /**
+   * Present for `alwaysReachable`, which no single behavior violates. Its goal is the only
+   * proposition.
+   */
   readonly goal?: AlwaysReachable;
 }
 
 /**
- * An infinite behavior: a path, then a cycle that repeats forever. Its states are given by their slots.
+ * An infinite behavior: a path, then a cycle that repeats forever. Its states are given by their
+ * slots.
  */
 export interface SlotLasso {
   /** The states from an initial state on. The last one equals the first state of the cycle. */
@@ -440,11 +450,15 @@ export interface SlotLasso {
   readonly cycleStart: number;
 }
 
-/** The verdict of a property on a lasso: satisfied, violated, or violated only by an unfair behavior. */
+/**
+ * The verdict of a property on a lasso: satisfied, violated, or violated only by an unfair
+ * behavior.
+ */
 export type LassoJudgement = { readonly kind: 'kept' } | FairnessJudgement;
 
 /**
- * Checks a lasso independently of the search that found it: it must close, violate the property and be fair.
+ * Checks a lasso independently of the search that found it: it must close, violate the property and
+ * be fair.
  *
  * @returns Why it is fair, in short phrases. Undefined if it isn't a counterexample.
  */
@@ -461,7 +475,8 @@ export function fairnessReasons(
 }
 
 /**
- * Whether a path violates a property however it continues. For example, a state without `p` violates `[] p`.
+ * Whether a path violates a property however it continues. For example, a state without `p`
+ * violates `[] p`.
  *
  * @param path - The slots of its states, from an initial state on.
  */

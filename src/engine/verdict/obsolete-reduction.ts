@@ -184,7 +184,10 @@ function countsMessageFaults(model: Model): boolean {
   );
 }
 
-/** Why a message without an effect on its receiver still matters in a model. Undefined if it doesn't. */
+/**
+ * Why a message without an effect on its receiver still matters in a model. Undefined if it
+ * doesn't.
+ */
 export function needsAllMessages(model: Model): string | undefined {
   const { network, time, faults, properties } = model;
   if (network.order === 'fifo') return 'in a "fifo" network they hold up the messages behind them';

@@ -1,6 +1,6 @@
 /**
- * Defines what violates each kind of property: a test of states or steps for safety, and an automaton for liveness. The
- * searches and the replays share these definitions.
+ * Defines what violates each kind of property: a test of states or steps for safety, and an
+ * automaton for liveness. The searches and the replays share these definitions.
  */
 import { hasTrait, showsWitness, type KindsWith } from '../../protocol/property-scopes.ts';
 import type { Check } from '../explore/checks.ts';
@@ -55,7 +55,10 @@ export interface Premise {
   readonly holds: StatePredicate<View>;
 }
 
-/** The checks for the kinds of properties that a higher layer implements, such as refinement. The caller passes them in. */
+/**
+ * The checks for the kinds of properties that a higher layer implements, such as refinement. The
+ * caller passes them in.
+ */
 export interface Judges {
   readonly refines: (system: System, name: string, property: Refines) => Check;
 }
@@ -192,7 +195,10 @@ function withinBudgets(property: SafetyProperty): SafetyProperty {
   }
 }
 
-/** Compiles a safety property into a check for the search, which finds a counterexample or a witness. */
+/**
+ * Compiles a safety property into a check for the search, which finds a counterexample or a
+ * witness.
+ */
 export function checkOf(
   system: System,
   [name, property]: readonly [string, SafetyProperty],
@@ -205,8 +211,8 @@ export function checkOf(
  * Compiles a liveness property.
  *
  * @param name - The name of the property, for errors.
- * @throws FaultlineError `FL303` if its fairness names a process that the model doesn't have, `FL305` if its
- * formula has too many predicates.
+ * @throws FaultlineError `FL303` if its fairness names a process that the model doesn't have,
+ *   `FL305` if its formula has too many predicates.
  */
 export function compileLiveness(
   system: System,
@@ -222,8 +228,9 @@ export function premisesOf(property: Property): readonly Premise[] {
 }
 
 /**
- * Makes the test for whether the last state of a path completes a counterexample or witness. Counterexamples with a cycle
- * need `judgeLasso` instead. For `alwaysReachable`, it tests that a limited search doesn't find the goal.
+ * Makes the test for whether the last state of a path completes a counterexample or witness.
+ * Counterexamples with a cycle need `judgeLasso` instead. For `alwaysReachable`, it tests that a
+ * limited search doesn't find the goal.
  *
  * @param name - The name of the property, for errors.
  */
@@ -262,7 +269,10 @@ export function testPathEnd(
   return (path) => violatesAtOnce(system, compiled, path);
 }
 
-/** The cycle of a trace, if the behavior that repeats it forever violates a property. Messages may pile up in it. */
+/**
+ * The cycle of a trace, if the behavior that repeats it forever violates a property. Messages may
+ * pile up in it.
+ */
 export function violatingCycle(
   system: System,
   name: string,
@@ -333,7 +343,10 @@ export function judgeForever(
   });
 }
 
-/** The first property that a path violates, at its end or, if it has a cycle, by repeating that forever. */
+/**
+ * The first property that a path violates, at its end or, if it has a cycle, by repeating that
+ * forever.
+ */
 export function violatedBy(
   system: System,
   {
@@ -420,7 +433,10 @@ export type FairProperty = Exclude<
 /** All that a search needs to know about a liveness property, whatever its states are. */
 export type LivenessTerms = Pick<CompiledLiveness, 'violations' | 'predicates' | 'fairness'>;
 
-/** The automaton, the predicates and the fairness of a property. It throws what {@link compileLiveness} throws. */
+/**
+ * The automaton, the predicates and the fairness of a property. It throws what
+ * {@link compileLiveness} throws.
+ */
 export function livenessTermsOf(model: Model, property: FairProperty): LivenessTerms {
   return propertyKinds[property.kind].termsOf(model, property as never);
 }
@@ -528,9 +544,11 @@ const neverInOnePhase: Buchi = {
 };
 
 /**
- * For each named form of liveness property, the automaton that accepts the behaviors that violate it.
+ * For each named form of liveness property, the automaton that accepts the behaviors that violate
+ * it.
  *
- * Proposition 0 is p and proposition 1 is q. `leadsTo` means that whenever p is true, q is true then or later.
+ * Proposition 0 is p and proposition 1 is q. `leadsTo` means that whenever p is true, q is true
+ * then or later.
  *
  * Source: Manna & Pnueli, "The Temporal Logic of Reactive and Concurrent Systems", 1992, ch. 4.
  */

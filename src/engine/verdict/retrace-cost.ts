@@ -1,6 +1,6 @@
 /**
- * Estimates whether replaying a trace in the compiled system would take seconds, so that a caller can skip work that is
- * optional, such as shortening it.
+ * Estimates whether replaying a trace in the compiled system would take seconds, so that a caller
+ * can skip work that is optional, such as shortening it.
  */
 import { memoize } from '../../base/maps.ts';
 import { Reference } from '../reference/reference.ts';
@@ -19,8 +19,8 @@ const usualStimuliMax = 30;
 const localStepsMax = 6000;
 
 /**
- * Whether a system would take long to follow a trace. It tries every stimulus in each state, and a role may offer one for each of
- * hundreds of rows.
+ * Whether a system would take long to follow a trace. It tries every stimulus in each state, and a
+ * role may offer one for each of hundreds of rows.
  */
 export const isCostlyToRetrace = memoize(({ model, initial, steps, recording }: Trace): boolean => {
   const isShort = steps.length <= usualStimuliMax;

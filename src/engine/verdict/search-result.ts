@@ -51,7 +51,10 @@ export interface CanonicalForm extends TransitionSystem {
   everywhere(name: string, make: () => Check): Check;
   /** Extends a constraint to all states that the stored ones represent. */
   constraint(make: () => StateTest): StateTest;
-  /** Turns a path of representatives into one of the protocol, with the same length and the same finding. */
+  /**
+   * Turns a path of representatives into one of the protocol, with the same length and the same
+   * finding.
+   */
   realPath(found: FoundPath): readonly Int32Array[];
 }
 
@@ -288,7 +291,10 @@ const beyondHorizon = {
   why: 'the property reads the time, which stops at the horizon while a behavior is still waiting',
 } as const;
 
-/** Whether a counterexample stays at the horizon forever, although its property would see the time go on. */
+/**
+ * Whether a counterexample stays at the horizon forever, although its property would see the time
+ * go on.
+ */
 export function needsLaterTimes(
   system: System,
   name: string,

@@ -110,7 +110,8 @@ export class SearchRun {
   #parts: CheckSnapshot['model'] | undefined;
 
   /**
-   * @throws FaultlineError `FL303` or `FL305` for an invalid liveness property, `FL406` for a checkpoint of another model.
+   * @throws FaultlineError `FL303` or `FL305` for an invalid liveness property, `FL406` for a
+   *   checkpoint of another model.
    */
   constructor(model: Model, options: SearchOptions, features: Features) {
     this.model = model;
@@ -219,7 +220,8 @@ export class SearchRun {
 
   /**
    * Expands about `states` more states. Once all states are found, it decides part of the liveness
-   * properties instead, or compares some merged states. Running out of memory ends the check like a limit.
+   * properties instead, or compares some merged states. Running out of memory ends the check like a
+   * limit.
    *
    * @returns Whether there is more to do.
    * @throws SpecError for an error in a chart or a property.
@@ -276,7 +278,10 @@ export class SearchRun {
     yield* this.#compare();
   }
 
-  /** Expands the states of one slice, however often the search pauses. Returns whether there are more. */
+  /**
+   * Expands the states of one slice, however often the search pauses. Returns whether there are
+   * more.
+   */
   *#expandSlice(): Pausable<boolean> {
     const { search } = this.#current;
     const until = search.explored.expandedCount + this.#slice;
@@ -371,7 +376,10 @@ export class SearchRun {
     return { counts, max: cheapest.max, states: store.count, isChosen: false };
   }
 
-  /** Looks briefly for violations of liveness, if the check has ended before it could decide them. @internal */
+  /**
+   * Looks briefly for violations of liveness, if the check has ended before it could decide them.
+   * @internal
+   */
   findCyclesSoFar(): void {
     if (this.#ending === 'complete' || this.#ending === 'stopped' || this.#restoring) return;
     const { liveness, traces } = this.#current;
@@ -545,12 +553,16 @@ export class SearchRun {
     return { ...found, bytes: found.bytes + liveness.bytesMost, search, traces };
   }
 
-  /** The counterexamples and witnesses that XState can replay, although merged states have not been compared yet. @internal */
+  /**
+   * The counterexamples and witnesses that XState can replay, although merged states have not been
+   * compared yet. @internal
+   */
   *tracesSoFar(skipped: ReadonlySet<string>): Generator<readonly [name: string, trace: Trace]> {
     for (const [name, property] of safetyOf(this.model)) {
       try {
         const trace = skipped.has(name) ? undefined : this.#traceAbout(name, property);
-        // Confirming a long trace takes seconds, and the result of a finished search has that trace anyway.
+        // Confirming a long trace takes seconds, and the result of a finished search has that trace
+        // anyway.
         if (trace === undefined || (this.search.ending && trace.steps.length > longRunSteps))
           continue;
         if (finish(this.#confirm(name, trace))) yield [name, trace];
@@ -562,8 +574,8 @@ export class SearchRun {
   }
 
   /**
-   * Whether the end of a trace still violates or witnesses its property if no states are merged. An unfinished search
-   * hasn't yet verified that its merged states behave alike.
+   * Whether the end of a trace still violates or witnesses its property if no states are merged. An
+   * unfinished search hasn't yet verified that its merged states behave alike.
    */
   *#confirm(name: string, trace: Trace): Pausable<boolean> {
     const known = this.#isConfirmed.get(trace);

@@ -29,7 +29,8 @@ const statesPerPart = 256;
 /**
  * Makes a search for a fair behavior in which no message starves.
  *
- * Cost: one more search and one more expansion of each state, but only if a message starves in the first behavior found.
+ * Cost: one more search and one more expansion of each state, but only if a message starves in the
+ * first behavior found.
  */
 export function searchWithoutStarvation(
   system: System,

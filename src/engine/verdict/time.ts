@@ -39,7 +39,9 @@ export function mayStopTime({ stateSlots: { isTimed, model, processes } }: Syste
   );
 }
 
-/** The longest timer, deadline or wait of a guard in the known steps. Undefined in an untimed model. */
+/**
+ * The longest timer, deadline or wait of a guard in the known steps. Undefined in an untimed model.
+ */
 export function longestWaitIn({ processes, probes }: StateSlots): Wait | undefined {
   let longest = probes?.tests.longest;
   for (const { clockReads } of processes)
@@ -76,7 +78,10 @@ export function stopsTime(cycle: readonly Action[], hasIdleState: boolean): bool
   return !hasIdleState && cycle.some(needsTime) && !cycle.some(({ kind }) => kind === 'tick');
 }
 
-/** Whether an action can't be repeated forever unless time goes on: a fault, a repair, a stimulus or an answer. */
+/**
+ * Whether an action can't be repeated forever unless time goes on: a fault, a repair, a stimulus or
+ * an answer.
+ */
 export function needsTime(action: Action): boolean {
   const { kind } = action;
   if (kind === 'stimulus' || kind === 'answer') return true;

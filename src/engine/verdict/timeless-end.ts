@@ -30,7 +30,10 @@ export interface TimeReaders {
  */
 const laterStatesMax = 2000;
 
-/** Finds out what reads the time in the cycle of a trace, or in the states that can follow its last state. */
+/**
+ * Finds out what reads the time in the cycle of a trace, or in the states that can follow its last
+ * state.
+ */
 export function timeReadersAfter(
   trace: Trace,
   name: string,

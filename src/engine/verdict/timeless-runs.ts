@@ -59,7 +59,9 @@ const repeatedStepsMax = 100_000;
  */
 const waitMaxMs = 90 * 86_400_000;
 
-/** Whether the clocks of a system advance forever, so that it never returns to a state after a tick. */
+/**
+ * Whether the clocks of a system advance forever, so that it never returns to a state after a tick.
+ */
 export function clocksAdvance({ stateSlots: { model } }: System): boolean {
   const { clocks, time } = model;
   return clocks !== undefined && clocks.ages === undefined && time.horizon === undefined;
@@ -190,7 +192,10 @@ export class TimelessRuns {
     return last;
   }
 
-  /** A state and those that repairs lead to. Undefined if one of them enables progress other than a tick. */
+  /**
+   * A state and those that repairs lead to. Undefined if one of them enables progress other than a
+   * tick.
+   */
   #stuckStates(first: Int32Array): readonly Int32Array[] | undefined {
     const states = new Map([[slotKey(first), first]]);
     for (const state of states.values()) {
@@ -223,7 +228,10 @@ export class TimelessRuns {
     return timelessKey(stateRecord(this.system, slots), this.system.stateSlots.model);
   }
 
-  /** Repeats a cycle that adds messages until the rest of the state recurs. None unless its first round only adds copies of messages that are already in flight. */
+  /**
+   * Repeats a cycle that adds messages until the rest of the state recurs. None unless its first
+   * round only adds copies of messages that are already in flight.
+   */
   #repeatedWithMoreCopies(before: SlotPath, cycle: readonly TimelessStep[]): readonly SlotLasso[] {
     const { stateSlots } = this.system;
     const textOf = (slots: Int32Array) => {

@@ -16,8 +16,9 @@ import { changesBetween, traceAlong, type Trace, type TraceStep } from './trace.
 const roundsMax = 3;
 
 /**
- * Turns the traces of a search that drops obsolete messages or surplus copies into traces of the protocol, in which they stay
- * in flight until they are delivered. So saved traces, replays and the lab know nothing of the reduction.
+ * Turns the traces of a search that drops obsolete messages or surplus copies into traces of the
+ * protocol, in which they stay in flight until they are delivered. So saved traces, replays and the
+ * lab know nothing of the reduction.
  */
 export class TracesWithObsolete {
   readonly #system: System;
@@ -104,7 +105,10 @@ class Path {
   readonly #sink = new Successors();
   /** The current state without obsolete messages. */
   #reduced: StateRecord;
-  /** The labels of the deliveries in this round of a cycle that change nothing. Undefined before the cycle. */
+  /**
+   * The labels of the deliveries in this round of a cycle that change nothing. Undefined before the
+   * cycle.
+   */
   #idle: Set<string> | undefined;
 
   /** @param delivers - Whether to deliver obsolete messages as soon as possible. */

@@ -30,7 +30,9 @@ export interface TraceStep {
   readonly label: string;
   /** The action as a sentence, if the protocol declares one for it: `server1 times out`. */
   readonly says?: string;
-  /** The action's message, if it goes to or comes from a ready-made server: `range waiters: 3 keys`. */
+  /**
+   * The action's message, if it goes to or comes from a ready-made server: `range waiters: 3 keys`.
+   */
   readonly command?: string;
   /** The differences between the states before and after the step. */
   readonly changes: readonly Change[];
@@ -41,8 +43,9 @@ export interface TraceStep {
 /** The infinite end of a counterexample to a liveness property. */
 export interface TraceCycle {
   /**
-   * The number of steps before the cycle. The remaining steps form the cycle and repeat forever. If there are
-   * none, nothing more happens. Each round may leave further copies of some messages in flight.
+   * The number of steps before the cycle. The remaining steps form the cycle and repeat forever. If
+   * there are none, nothing more happens. Each round may leave further copies of some messages in
+   * flight.
    */
   readonly start: number;
   /** Why the cycle satisfies all fairness assumptions, in short phrases. */
@@ -314,7 +317,10 @@ function actionBetween(
 /** A difference between two states. */
 export type Change =
   | {
-      /** A field of a process changed: its chart state, its clock, whether it is up, or a context value. */
+      /**
+       * A field of a process changed: its chart state, its clock, whether it is up, or a context
+       * value.
+       */
       readonly kind: 'process';
       /** The name of the process. */
       readonly process: string;
@@ -325,7 +331,10 @@ export type Change =
       readonly before: unknown;
       /** The value after the step. */
       readonly after: unknown;
-      /** How a ready-made server describes this change of its context. Trace files and JSON leave it out. */
+      /**
+       * How a ready-made server describes this change of its context. Trace files and JSON leave it
+       * out.
+       */
       readonly texts?: readonly string[];
     }
   | {
@@ -348,7 +357,8 @@ export type Change =
     };
 
 /**
- * The differences between two states: processes in order, removed messages, sent messages, monitors.
+ * The differences between two states: processes in order, removed messages, sent messages,
+ * monitors.
  */
 export function changesBetween(before: StateRecord, after: StateRecord): readonly Change[] {
   const processes = after.processes.flatMap((process, index) =>

@@ -1,6 +1,6 @@
 /**
- * The verdicts, and the options and results that all searches share. For a whole check, `check/ledger.ts` decides the
- * verdict on each property.
+ * The verdicts, and the options and results that all searches share. For a whole check,
+ * `check/ledger.ts` decides the verdict on each property.
  */
 import { showsWitness } from '../../protocol/property-scopes.ts';
 import type { Ending, Progress } from '../explore/breadth-first.ts';
@@ -24,9 +24,10 @@ import type { Budgets } from '../../protocol/budgets.ts';
  * - `holds`: a search has covered all runs.
  * - `holds in bounds`: a search has covered the runs within the bounds that you have declared.
  * - `violated`: there is a counterexample or, for `reachable`, no witness.
- * - `no violation found`: random walks, or the test of a single machine, found no counterexample. There may still be one.
- * - `unknown`: the search stopped early, only covered a bound that you haven't declared, or your bound cut off the
- *   behaviors that a liveness property needs.
+ * - `no violation found`: random walks, or the test of a single machine, found no counterexample.
+ *   There may still be one.
+ * - `unknown`: the search stopped early, only covered a bound that you haven't declared, or your
+ *   bound cut off the behaviors that a liveness property needs.
  */
 export type Verdict = 'holds' | 'holds in bounds' | 'violated' | 'no violation found' | 'unknown';
 
@@ -91,9 +92,14 @@ export interface PropertyResult {
   readonly scope?: Scope;
   /** Why the verdict is `unknown` although the search is complete. */
   readonly why?: string;
-  /** Present if only behaviors with at most this many copies of each message in flight were checked. */
+  /**
+   * Present if only behaviors with at most this many copies of each message in flight were checked.
+   */
   readonly copiesMax?: number;
-  /** Present if the bounds of the search cut off behaviors that were waiting for the goal of a liveness property. */
+  /**
+   * Present if the bounds of the search cut off behaviors that were waiting for the goal of a
+   * liveness property.
+   */
   readonly cutOff?: CutOff;
   /**
    * Present if the verdict is `unknown` because the property is violated at the moments that were
@@ -101,7 +107,10 @@ export interface PropertyResult {
    * wasn't reached.
    */
   readonly unconfirmed?: { readonly trace: Trace | undefined };
-  /** The names that the property or its monitor asks for and that occur in no state. Present only if there are some, after a complete check. */
+  /**
+   * The names that the property or its monitor asks for and that occur in no state. Present only if
+   * there are some, after a complete check.
+   */
   readonly missing?: readonly AbsentName[];
   /**
    * The values that an invariant reads. Present only after a complete check, and only if none of
@@ -125,13 +134,21 @@ export interface AbsentName {
    * monitor. Empty for a message.
    */
   readonly of: readonly string[];
-  /** The most similar name that does occur. Null if there is none, or if a chart has the name and never uses it. */
+  /**
+   * The most similar name that does occur. Null if there is none, or if a chart has the name and
+   * never uses it.
+   */
   readonly nearest: string | null;
-  /** The type of the observations that lack a field. Missing for a field of the monitor's context. */
+  /**
+   * The type of the observations that lack a field. Missing for a field of the monitor's context.
+   */
   readonly observation?: string;
   /** The argument of a sequential object's `invoke` that lacks a field. */
   readonly argument?: 'state' | 'call';
-  /** Present if the key is a field of a message, or the observation is the type of a message, which monitors don't hear. */
+  /**
+   * Present if the key is a field of a message, or the observation is the type of a message, which
+   * monitors don't hear.
+   */
   readonly isMessage?: true;
 }
 
@@ -151,8 +168,9 @@ export interface ConstantValue {
  */
 export interface CutOff {
   /**
-   * A shortest path to a waiting state from which the goal can no longer be reached within the bounds. Undefined if it always
-   * can. With a bound on runs, the beginning of a fair run that doesn't reach the goal.
+   * A shortest path to a waiting state from which the goal can no longer be reached within the
+   * bounds. Undefined if it always can. With a bound on runs, the beginning of a fair run that
+   * doesn't reach the goal.
    */
   readonly trace: Trace | undefined;
   /**
@@ -216,8 +234,8 @@ export function expectedOf(model: Model, name: string): PropertyResult['expected
 }
 
 /**
- * Whether the search can stop at a violation of this property. A mutation needs the violation that it names.
- * Otherwise any unexpected violation is enough.
+ * Whether the search can stop at a violation of this property. A mutation needs the violation that
+ * it names. Otherwise any unexpected violation is enough.
  *
  * @internal
  */
@@ -258,12 +276,13 @@ export interface SearchResult {
   /** The number of distinct states found. */
   readonly distinctStates: number;
   /**
-   * The number of enabled actions in all expanded states, including those that change nothing. TLC counts the
-   * same way.
+   * The number of enabled actions in all expanded states, including those that change nothing. TLC
+   * counts the same way.
    */
   readonly generatedStates: number;
   /**
-   * The number of states on the longest of all shortest paths, including the initial state, as in TLC.
+   * The number of states on the longest of all shortest paths, including the initial state, as in
+   * TLC.
    */
   readonly depth: number;
   /** The number of states found but not expanded. Zero unless the search stopped early. */
@@ -272,7 +291,10 @@ export interface SearchResult {
   readonly endStates: number;
   /** How often the search reached a state outside the constraint. */
   readonly constrainedStates: number;
-  /** The memory for the stored states and for checking liveness properties, in bytes. Node itself needs about 100 MiB more. */
+  /**
+   * The memory for the stored states and for checking liveness properties, in bytes. Node itself
+   * needs about 100 MiB more.
+   */
   readonly bytes: number;
   /** The number of local steps that XState computed. */
   readonly localSteps: number;
@@ -282,8 +304,8 @@ export interface SearchResult {
    */
   readonly assumed: readonly string[];
   /**
-   * The invoked promises and observables whose failure was not explored: their role declares no error, and
-   * their chart has no `onError`.
+   * The invoked promises and observables whose failure was not explored: their role declares no
+   * error, and their chart has no `onError`.
    */
   readonly unfailing: readonly string[];
   /**
@@ -294,13 +316,17 @@ export interface SearchResult {
    */
   readonly merging: Comparison;
   /**
-   * The order in which states are explored: `depth-first` if you ask for it or for `--low-memory`, and otherwise
-   * `breadth-first`, even if another search decides. The `decided` lists of `searches` name the search behind each verdict.
+   * The order in which states are explored: `depth-first` if you ask for it or for `--low-memory`,
+   * and otherwise `breadth-first`, even if another search decides. The `decided` lists of
+   * `searches` name the search behind each verdict.
    */
   readonly search: SearchOrder;
   /** The number of permutations that symmetry reduction used, or 1 without symmetry. */
   readonly symmetry: number;
-  /** Whether obsolete messages were dropped. Present only if a role declares some, or if they were inferred. */
+  /**
+   * Whether obsolete messages were dropped. Present only if a role declares some, or if they were
+   * inferred.
+   */
   readonly obsolete?: ObsoleteUse;
   /**
    * The bound up to which all runs were checked. Present only if there are longer runs: see
@@ -323,20 +349,22 @@ export interface SearchResult {
    */
   readonly traces: 'shortest' | 'as found';
   /**
-   * Why the check ended: it is `complete`, has `stopped` at a violation, or has reached `bytesMax` or `statesMax`, which also
-   * means that it gave up by itself. A signal or a limit on time leaves it `interrupted`.
+   * Why the check ended: it is `complete`, has `stopped` at a violation, or has reached `bytesMax`
+   * or `statesMax`, which also means that it gave up by itself. A signal or a limit on time leaves
+   * it `interrupted`.
    */
   readonly ending: Ending | 'interrupted';
   /**
-   * Whether every state within the bounds was visited. This can be true although some liveness properties are
-   * undecided.
+   * Whether every state within the bounds was visited. This can be true although some liveness
+   * properties are undecided.
    */
   readonly isExplored: boolean;
   /** Whether a constraint, a horizon or a maximum depth has excluded states. */
   readonly isBounded: boolean;
   /**
-   * Present if the states were found as decision diagrams. Then `generatedStates`, `depth` and `frontier` are unknown and 0,
-   * and `constrainedStates` counts the distinct states outside the constraint.
+   * Present if the states were found as decision diagrams. Then `generatedStates`, `depth` and
+   * `frontier` are unknown and 0, and `constrainedStates` counts the distinct states outside the
+   * constraint.
    */
   readonly symbolic?: SymbolicResult;
   /**
@@ -351,11 +379,17 @@ export interface SearchResult {
   readonly zones?: ZonesResult | undefined;
 }
 
-/** What the search over zones has found. A zone stands for many states that differ only in their times and counters. */
+/**
+ * What the search over zones has found. A zone stands for many states that differ only in their
+ * times and counters.
+ */
 export interface ZonesResult {
   /** The number of zones. */
   readonly count: number;
-  /** The properties that have no counterexample or witness, at any millisecond and for any values of the counters. */
+  /**
+   * The properties that have no counterexample or witness, at any millisecond and for any values of
+   * the counters.
+   */
   readonly proved: readonly string[];
   /** The names of the fields that the zone search treats as counters. */
   readonly counters: readonly string[];
@@ -370,7 +404,10 @@ export interface ZonesResult {
 export interface CoveringResult {
   /** The number of states that differ in more than their unordered messages. */
   readonly controls: number;
-  /** Whether the proof lets every delivered message stay in flight. The properties then survive any duplication, too. */
+  /**
+   * Whether the proof lets every delivered message stay in flight. The properties then survive any
+   * duplication, too.
+   */
   readonly keepsMessages: boolean;
 }
 
@@ -413,7 +450,10 @@ export interface Waits {
 
 /** What only a symbolic search reports. */
 export interface SymbolicResult {
-  /** The number of distinct states in decimal digits, exact also beyond 2^53. A lower bound unless all were found. */
+  /**
+   * The number of distinct states in decimal digits, exact also beyond 2^53. A lower bound unless
+   * all were found.
+   */
   readonly states: string;
   /** The number of nodes of the diagrams at the end. */
   readonly nodes: number;
@@ -442,9 +482,9 @@ export interface SymbolicProgress {
 }
 
 /**
- * How a check stores visited states. `depth-first` stores them without their parents: this needs about 80% of the memory,
- * and the check has to search for the path to each counterexample again. The results are the same: despite its name, it
- * visits the states in breadth-first order, too.
+ * How a check stores visited states. `depth-first` stores them without their parents: this needs
+ * about 80% of the memory, and the check has to search for the path to each counterexample again.
+ * The results are the same: despite its name, it visits the states in breadth-first order, too.
  */
 export type SearchOrder = 'breadth-first' | 'depth-first';
 
@@ -464,14 +504,18 @@ export interface SearchOptions {
   /** Continues after an unexpected violation until every property is decided. False by default. */
   readonly keepGoing?: boolean | undefined;
   /**
-   * `breadth-first` by default. `depth-first` needs less memory, but can't use several threads or save checkpoints.
+   * `breadth-first` by default. `depth-first` needs less memory, but can't use several threads or
+   * save checkpoints.
    */
   readonly search?: SearchOrder | undefined;
-  /** Compares all merged states, however long it takes: see {@link SearchResult.merging}. False by default. */
+  /**
+   * Compares all merged states, however long it takes: see {@link SearchResult.merging}. False by
+   * default.
+   */
   readonly compareAll?: boolean | undefined;
   /**
-   * Saves the progress of a breadth-first search without symmetry, and continues from it. The result is that
-   * of an uninterrupted check.
+   * Saves the progress of a breadth-first search without symmetry, and continues from it. The
+   * result is that of an uninterrupted check.
    */
   readonly checkpoint?: Checkpoint | undefined;
   /** Segment sizes of the state store, for tests. */
@@ -519,6 +563,8 @@ export interface CheckProgress extends Progress {
   readonly timing?: string | undefined;
   /** The comparison of merged states, while it is in progress. */
   readonly comparing?: Comparison | undefined;
-  /** Present during a symbolic search. Then `distinct` is a lower bound, and the other counts are 0. */
+  /**
+   * Present during a symbolic search. Then `distinct` is a lower bound, and the other counts are 0.
+   */
   readonly symbolic?: SymbolicProgress | undefined;
 }

@@ -18,8 +18,8 @@ import { finish } from '../explore/pausable.ts';
 const statesMax = 30_000;
 
 /**
- * The error for an obsolete message whose delivery has an effect. It names the steps of the receiver that lead there, and
- * has a trace of the whole protocol if a short one exists.
+ * The error for an obsolete message whose delivery has an effect. It names the steps of the
+ * receiver that lead there, and has a trace of the whole protocol if a short one exists.
  */
 export function wrongDeclaration(system: System, wrong: DroppedAt): FaultlineError {
   let error: FaultlineError | undefined;
@@ -94,8 +94,9 @@ interface Reached {
 }
 
 /**
- * Looks for a shortest behavior of the protocol in which a message becomes obsolete, stays in flight, and has an effect.
- * There may be none: the steps of the receiver that refute the declaration can belong to different behaviors.
+ * Looks for a shortest behavior of the protocol in which a message becomes obsolete, stays in
+ * flight, and has an effect. There may be none: the steps of the receiver that refute the
+ * declaration can belong to different behaviors.
  */
 function errorWithTrace(reduced: System, wrong: MessageAt): SpecError | undefined {
   const { model, merging, messageTable, processes } = reduced.stateSlots;

@@ -37,7 +37,8 @@ import { showPlay } from './open.ts';
 import { playSteps } from './player.ts';
 
 /**
- * Checks the open model, shows the checker, and plays the counterexample to an unexpected violation.
+ * Checks the open model, shows the checker, and plays the counterexample to an unexpected
+ * violation.
  *
  * @param changes - Options that differ from those that the reader has chosen.
  */
@@ -53,7 +54,8 @@ export function startChecking(changes: Partial<LabSearchOptions> = {}): void {
       announcement.value = `Check finished: ${verdictText(now.checked)}.`;
       const searched = { model: shown.model, checked: now.checked };
       const worst = worstFound([searched]);
-      // A pass doesn't answer "Can it go wrong?" yet, because one more failure may break the protocol.
+      // A pass doesn't answer "Can it go wrong?" yet, because one more failure may break the
+      // protocol.
       if (worst === undefined) return;
       const take = () => loadFound(worst.property);
       stopLooking();
@@ -62,7 +64,8 @@ export function startChecking(changes: Partial<LabSearchOptions> = {}): void {
         model: shown.model,
         offer: { word: 'Watch', take },
       };
-      // Don't replace the run if the reader has taken steps in the meantime, or if it belongs to a lesson.
+      // Don't replace the run if the reader has taken steps in the meantime, or if it belongs to a
+      // lesson.
       const isFree = open.value?.session === shown.session && lessonPlace.value === undefined;
       if (!worst.isKnown && isFree) take();
     }),
@@ -71,12 +74,18 @@ export function startChecking(changes: Partial<LabSearchOptions> = {}): void {
 
 /** The limit on states for a check that starts automatically, so that it ends within seconds. */
 const quickStatesMax = 100_000;
-/** The milliseconds before an automatic check starts, so that the page is drawn first, and the reader can change the model again. */
+/**
+ * The milliseconds before an automatic check starts, so that the page is drawn first, and the
+ * reader can change the model again.
+ */
 const restMs = 600;
 
 let stopLooking = () => {};
 
-/** The answer to "Can it go wrong?" for a model: the result of its check, or else the recorded answer for an unchanged bundled protocol. */
+/**
+ * The answer to "Can it go wrong?" for a model: the result of its check, or else the recorded
+ * answer for an unchanged bundled protocol.
+ */
 export function verdictFor(shown: OpenModel): ShownAnswer | undefined {
   const { entry, model } = shown;
   if (verdict.value?.model === model) return verdict.value;
@@ -107,7 +116,11 @@ export function verdictFor(shown: OpenModel): ShownAnswer | undefined {
   };
 }
 
-/** The answer to show until the open model has been checked. If the reader has only added processes to a bundled protocol or raised its bounds, it is the recorded answer, which names its size. For a mutation, it is the known bug. */
+/**
+ * The answer to show until the open model has been checked. If the reader has only added processes
+ * to a bundled protocol or raised its bounds, it is the recorded answer, which names its size. For
+ * a mutation, it is the known bug.
+ */
 export function withRecordedAnswer(shown: OpenModel, unknown: ShownAnswer): ShownAnswer {
   const { entry, model, settings } = shown;
   if (unknown.word !== 'Not known yet' || entry.opening === undefined) return unknown;
@@ -135,7 +148,10 @@ export function withRecordedAnswer(shown: OpenModel, unknown: ShownAnswer): Show
   };
 }
 
-/** The answer for a mutation of a bundled protocol. Faultline's tests find its bug, but a quick check may not get that deep. */
+/**
+ * The answer for a mutation of a bundled protocol. Faultline's tests find its bug, but a quick
+ * check may not get that deep.
+ */
 function withKnownBug({ model }: OpenModel, mutation: string, unknown: ShownAnswer): ShownAnswer {
   const { violates, steps } = model.protocol.mutations[mutation]!;
   const isTested = isSameModel(model, modelOf(model.protocol, { mutation }));
@@ -154,7 +170,10 @@ function withKnownBug({ model }: OpenModel, mutation: string, unknown: ShownAnsw
   };
 }
 
-/** Starts a quick check of a model that has no answer yet. Returns a function that ends the search for its answer. */
+/**
+ * Starts a quick check of a model that has no answer yet. Returns a function that ends the search
+ * for its answer.
+ */
 export function lookUnasked(shown: OpenModel): () => void {
   const start = () => {
     if (verdictFor(shown) === undefined) lookForAnswer(quickStatesMax, shown.settings);
@@ -175,7 +194,10 @@ export function unanswered(
   return { model, word: 'Not known yet', claim: '', line, details: [] };
 }
 
-/** Checks whether a model can go wrong, and tells the progress in the headline. The picture stays as it is. */
+/**
+ * Checks whether a model can go wrong, and tells the progress in the headline. The picture stays as
+ * it is.
+ */
 function lookForAnswer(statesMax: number | undefined, settings: Settings): void {
   const shown = open.value;
   if (shown === undefined) return;
@@ -207,7 +229,9 @@ function lookForAnswer(statesMax: number | undefined, settings: Settings): void 
   });
 }
 
-/** An answer with the button that plays its run, in the model that allows the failures of the run. */
+/**
+ * An answer with the button that plays its run, in the model that allows the failures of the run.
+ */
 function withWatch({ model }: OpenModel, headline: Headline): ShownAnswer {
   const link = linkIn(headline.run?.link ?? '');
   if (link === undefined) return { ...headline, model };

@@ -59,7 +59,8 @@ export function askWorker(
  * Starts a check.
  *
  * @param tell - Receives the current status, now and after every update.
- * @returns Ends the worker, without another update. A check that is only stopped keeps its worker and its memory.
+ * @returns Ends the worker, without another update. A check that is only stopped keeps its worker
+ *   and its memory.
  */
 export function startCheck(
   subject: Subject,
@@ -97,7 +98,9 @@ interface Hint {
   readonly model: Model;
   /** Stops the search; undefined once it has ended. */
   readonly stop?: () => void;
-  /** The result of the search or, once the reader has left the path that it found, what to do next. */
+  /**
+   * The result of the search or, once the reader has left the path that it found, what to do next.
+   */
   readonly text: string;
   /** For each state on the path to the violation, the label of the next step, and how far it is. */
   readonly steps?: readonly {
@@ -116,7 +119,10 @@ export function hintHere({ model, session }: OpenProtocol) {
   return { stop, text: next?.text ?? text, label: next?.label };
 }
 
-/** Searches for the nearest violation from the selected state: that of the current task, if there is one. */
+/**
+ * Searches for the nearest violation from the selected state: that of the current task, if there is
+ * one.
+ */
 export function askForHint(): void {
   const shown = open.value;
   const place = currentPlace.value;

@@ -32,8 +32,8 @@ import type { Step } from '../../traces/simulation/step.ts';
 import { fullLabelOf } from '../../engine/system/action.ts';
 
 /**
- * Where the branch decides a property: the first state that violates it or, for a `reachable` property, makes it
- * true.
+ * Where the branch decides a property: the first state that violates it or, for a `reachable`
+ * property, makes it true.
  */
 export interface DecidingStep {
   readonly property: string;
@@ -74,8 +74,8 @@ export function loadFound({ name, kind, trace, fairBecause }: CheckedProperty): 
 }
 
 /**
- * What the branch shows: the chosen property, else the one that the mutation targets, else the first one violated.
- * Undefined if there is none.
+ * What the branch shows: the chosen property, else the one that the mutation targets, else the
+ * first one violated. Undefined if there is none.
  */
 export function decidingStepIn(shown: OpenProtocol): DecidingStep | undefined {
   const { session, settings, loaded } = shown;
@@ -94,7 +94,10 @@ export function decidingStepIn(shown: OpenProtocol): DecidingStep | undefined {
   }
 }
 
-/** The first state that violates each property, and the one that makes the chosen `reachable` property true. */
+/**
+ * The first state that violates each property, and the one that makes the chosen `reachable`
+ * property true.
+ */
 function decidedIn({ session }: OpenProtocol): ReadonlyMap<string, Step> {
   const asks = chosenProperty(session);
   const isDecided = ({ name, property, is }: Judgement) =>
@@ -181,7 +184,10 @@ export function endAttempt(): void {
 export type CounterexampleAttempt = Avoiding &
   (
     | {
-        /** `asked`: the reader has not changed anything yet. `stuck`: no action is possible, and the property is not violated. */
+        /**
+         * `asked`: the reader has not changed anything yet. `stuck`: no action is possible, and the
+         * property is not violated.
+         */
         readonly kind: 'asked' | 'underway' | 'avoided' | 'stuck' | 'violated';
         /** The length of the branch, or of its part up to the violation. */
         readonly steps: number;
@@ -189,7 +195,9 @@ export type CounterexampleAttempt = Avoiding &
     | { readonly kind: 'awaiting'; readonly steps: number; readonly standing: LivenessStatus }
   );
 
-/** The status of the attempt; undefined if there is none, or if the reader is back at the violation. */
+/**
+ * The status of the attempt; undefined if there is none, or if the reader is back at the violation.
+ */
 export function attemptIn(shown: OpenProtocol): CounterexampleAttempt | undefined {
   const { session } = shown;
   const aim = avoiding.value;
@@ -227,7 +235,10 @@ export interface BranchCycle {
   readonly neverTaken: readonly NeverTaken[];
 }
 
-/** Describes the cycle at the end of the branch; undefined if there is none, or if the spec throws an error. */
+/**
+ * Describes the cycle at the end of the branch; undefined if there is none, or if the spec throws
+ * an error.
+ */
 export function cycleIn({ model, session }: OpenProtocol): BranchCycle | undefined {
   const start = session.cycles.get(session.tip)?.start;
   if (start === undefined) return undefined;
@@ -254,7 +265,9 @@ export function cycleIn({ model, session }: OpenProtocol): BranchCycle | undefin
   }
 }
 
-/** Takes an action that the cycle never takes, at the first state that enables it, in a new branch. */
+/**
+ * Takes an action that the cycle never takes, at the first state that enables it, in a new branch.
+ */
 export function takeStarvedAction({ label, after: [first = 0] }: NeverTaken): void {
   goTo({ step: first });
   const shown = open.value;

@@ -1,6 +1,7 @@
 /**
- * Offers to undo every command that discards steps. It compares the run before and after the command, so no command has
- * to remember that. The back button is the lasting way back: each entry of the history holds all branches of its run.
+ * Offers to undo every command that discards steps. It compares the run before and after the
+ * command, so no command has to remember that. The back button is the lasting way back: each entry
+ * of the history holds all branches of its run.
  */
 import { effect } from '@preact/signals';
 import { shownTips } from '../../traces/simulation/run.ts';
@@ -39,7 +40,8 @@ function compareRuns(): void {
   if (!specs.value.includes(shown.entry)) return;
   const isSameProtocol = now?.entry === shown.entry;
   if (isSameProtocol && containsRun(now.session, shown.session)) return;
-  // Lessons replace their own steps all the time, and many protocols run by themselves until the reader leaves.
+  // Lessons replace their own steps all the time, and many protocols run by themselves until the
+  // reader leaves.
   const isWork =
     shown.session.nodes.some((step) => ownSteps.has(step)) ||
     (place === undefined && (isSameProtocol || shownTips(shown.session).length > 1));
@@ -65,7 +67,10 @@ export function markOwnStep(step: Step): void {
   ownSteps.add(step);
 }
 
-/** Notes that the reader's steps have served their purpose, so a lesson can replace them without a notice. */
+/**
+ * Notes that the reader's steps have served their purpose, so a lesson can replace them without a
+ * notice.
+ */
 export function releaseOwnSteps(): void {
   ownSteps = new WeakSet();
 }

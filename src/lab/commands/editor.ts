@@ -63,7 +63,10 @@ export async function openFile(createEditor: CreateEditor): Promise<void> {
 
 const restoredNotice = 'Your unsaved changes were restored.';
 
-/** Continues with a text that was not saved. It is an edit of the file's text, so Ctrl-Z also undoes it. */
+/**
+ * Continues with a text that was not saved. It is an edit of the file's text, so Ctrl-Z also undoes
+ * it.
+ */
 function restoreDraft({ text, before }: StoredDraft): void {
   const now = onDisk;
   if (text === withLineFeeds(now)) {
@@ -78,7 +81,10 @@ function restoreDraft({ text, before }: StoredDraft): void {
   );
 }
 
-/** Highlights the lines of the transition that the selected step has taken, if they are in the saved text. */
+/**
+ * Highlights the lines of the transition that the selected step has taken, if they are in the saved
+ * text.
+ */
 function highlightTransition(): void {
   const shown = open.value;
   if (shown?.entry.isWatched !== true || isUnsaved.peek()) return;
@@ -99,7 +105,8 @@ const restMs = 400;
 let timer: ReturnType<typeof setTimeout> | undefined;
 
 function changed(): void {
-  // Close the notice about restored changes, because its Undo button would also discard what is typed now.
+  // Close the notice about restored changes, because its Undo button would also discard what is
+  // typed now.
   if (notices.value.includes(restoredNotice)) notices.value = [];
   compare();
   stopCheck();
@@ -192,7 +199,10 @@ export function checkWholeText(): void {
 /** The labels of the counterexample that was played last. */
 let played = '';
 
-/** Plays the counterexample beside the text, unless the last saved version of the protocol has no such steps. */
+/**
+ * Plays the counterexample beside the text, unless the last saved version of the protocol has no
+ * such steps.
+ */
 function playInPicture(): void {
   const shown = open.value;
   const result = draftResult.value;

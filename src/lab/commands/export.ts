@@ -11,7 +11,10 @@ export function currentTrace({ session }: OpenProtocol): Trace {
   return traceOf(session);
 }
 
-/** The formats in which a branch can be saved: all trace formats, and PNG, which only a browser can draw. */
+/**
+ * The formats in which a branch can be saved: all trace formats, and PNG, which only a browser can
+ * draw.
+ */
 export const exportFormats = {
   ...traceFormats,
   png: { title: 'Picture (PNG)', extension: 'png' },
@@ -79,8 +82,8 @@ export function downloadFile(name: string, content: string | Blob): void {
 }
 
 /**
- * Copies the link to the current state. Mail and chat programs cut long links, so those are saved as a trace file
- * instead.
+ * Copies the link to the current state. Mail and chat programs cut long links, so those are saved
+ * as a trace file instead.
  */
 export async function copyLink(): Promise<void> {
   writePendingLink();

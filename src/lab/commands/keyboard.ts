@@ -30,7 +30,10 @@ import { goTo, takeAction } from './steps.ts';
 
 /** Whether the list of keyboard shortcuts is open. */
 export const helpIsOpen = signal(false);
-/** Whether single-letter shortcuts are on. Speech input and other input methods can trigger them by accident. */
+/**
+ * Whether single-letter shortcuts are on. Speech input and other input methods can trigger them by
+ * accident.
+ */
 export const hasLetterShortcuts = signal(storedValue('letters') !== 'off');
 
 /** Turns single-letter shortcuts on or off. */
@@ -101,7 +104,8 @@ function doKey(event: KeyboardEvent): boolean {
       return done(() => goTo({ step: Infinity }));
     case 'PageDown':
     case 'PageUp':
-      // Remote controls for presentations send these keys. Outside the presenter view, they scroll as usual.
+      // Remote controls for presentations send these keys. Outside the presenter view, they scroll
+      // as usual.
       return isPresented.value && done(event.key === 'PageDown' ? advance : goBack);
     case 'Escape':
       return done(() => {
@@ -131,7 +135,10 @@ export const isAtLastStep = computed(() => {
   return session !== undefined && selectedNode(session).depth === branchOf(session).length - 1;
 });
 
-/** Tells the story or plays the steps. At the end of a free run in which nothing has gone wrong, time passes. */
+/**
+ * Tells the story or plays the steps. At the end of a free run in which nothing has gone wrong,
+ * time passes.
+ */
 export function playOrStop(): void {
   const session = open.value?.session;
   if (session === undefined) return;
@@ -142,7 +149,10 @@ export function playOrStop(): void {
   else play();
 }
 
-/** Goes on in the presenter view: to the next sentence of a story, what follows it, the next step, or the next lesson. */
+/**
+ * Goes on in the presenter view: to the next sentence of a story, what follows it, the next step,
+ * or the next lesson.
+ */
 export function advance(): void {
   const told = toldStage.value;
   const [lesson] = nextLessons.value;

@@ -88,7 +88,10 @@ export interface StoryNow {
   readonly because: string;
 }
 
-/** The story that the lesson tells; undefined if it tells none, or if the reader has taken other steps. */
+/**
+ * The story that the lesson tells; undefined if it tells none, or if the reader has taken other
+ * steps.
+ */
 export const storyNow = computed<StoryNow | undefined>(() => {
   const place = lessonPlace.value;
   const stage = stageNow.value;
@@ -123,7 +126,10 @@ export const nextLessons = computed<readonly LessonLink[]>(() => {
   return lessonsAfter(place.lesson, spec, { listed, done: doneLessons(), site: sitePath() });
 });
 
-/** Returns from the end of a lesson to the end of its story; false if the lesson does not end with one. */
+/**
+ * Returns from the end of a lesson to the end of its story; false if the lesson does not end with
+ * one.
+ */
 export function returnToStory(): boolean {
   const place = lessonPlace.value;
   const stage = (place?.stage ?? 0) - 1;
@@ -145,7 +151,10 @@ const actionsOfStory = memoizeLast(({ lesson, stage }: LessonPlace, stepper: Mod
 
 const leftovers = memoizeLast(leftoverMessages);
 
-/** The messages that don't matter to a lesson, by their indices in the state; undefined without a lesson. */
+/**
+ * The messages that don't matter to a lesson, by their indices in the state; undefined without a
+ * lesson.
+ */
 export function omittedInLesson(step: Step): ReadonlySet<number> | undefined {
   const place = lessonPlace.value;
   const stage = stageNow.value;
@@ -159,7 +168,10 @@ export function omittedInLesson(step: Step): ReadonlySet<number> | undefined {
   return indicesAmong(messages, leftovers(place, step.stepper));
 }
 
-/** The indices of the enabled actions that the page lists, in order. Only the view with all panes lists all. */
+/**
+ * The indices of the enabled actions that the page lists, in order. Only the view with all panes
+ * lists all.
+ */
 export const listedChoices = computed<readonly number[]>(() => {
   const shown = open.value;
   if (shown === undefined || hasNoActions.value) return [];
@@ -178,7 +190,8 @@ export const listedChoices = computed<readonly number[]>(() => {
     );
   });
   if (stage?.kind !== 'do') return listed;
-  // Moves beyond the bounds of the model come later, because a task rarely needs them. Failures come last, in their own list.
+  // Moves beyond the bounds of the model come later, because a task rarely needs them. Failures
+  // come last, in their own list.
   const rank = ({ action, slots: next }: Enabled) =>
     isFault(action) ? 2 : Number(leavesBounds(stepper, slots, next));
   return listed.sort((first, second) => rank(enabled[first]!) - rank(enabled[second]!));
@@ -195,7 +208,10 @@ export function nameOfMove(move: Enabled): string {
   return inWordsOfLesson(listedNames.value.get(move) ?? actionSentence(move));
 }
 
-/** Whether the page lists no actions, because the stage is a question, its task is solved, or the lesson is over. */
+/**
+ * Whether the page lists no actions, because the stage is a question, its task is solved, or the
+ * lesson is over.
+ */
 export const hasNoActions = computed(
   () => isGuided.value && (stageNow.value === undefined || isQuestion.value || isReached.value),
 );
@@ -257,7 +273,10 @@ function recordAttempt(place: LessonPlace): void {
   if (kind === 'do' || kind === 'sets') record(place, (work) => ({ attempts: work.attempts + 1 }));
 }
 
-/** Records what the reader does, for homework. Once a stage is solved, the reader can explore it without changing the record. */
+/**
+ * Records what the reader does, for homework. Once a stage is solved, the reader can explore it
+ * without changing the record.
+ */
 export function record(place: LessonPlace, change: (work: StageWork) => Partial<StageWork>): void {
   const protocol = open.peek()?.loaded.protocol;
   recordWork(place.lesson.id, place.stage, (work) =>
@@ -304,18 +323,20 @@ function openStage(lesson: Lesson, stage: number): void {
 export const replacedAt = signal<LessonPlace | undefined>(undefined);
 
 /**
- * Moves to the next stage. Its texts describe the state in which the stored solutions end, so the reader's run is kept
- * only if it ends in that state, too.
+ * Moves to the next stage. Its texts describe the state in which the stored solutions end, so the
+ * reader's run is kept only if it ends in that state, too.
  */
 export function nextStage({ lesson, stage }: LessonPlace): void {
-  // While a wrong answer is being refuted, the page shows a state that the lesson doesn't continue from.
+  // While a wrong answer is being refuted, the page shows a state that the lesson doesn't continue
+  // from.
   const isAside = refutation.value !== undefined;
   // Finish any playback first, because the next stage begins at the end of the steps.
   if (playing.value !== 'no') goTo({ step: Infinity });
   releaseOwnSteps();
   const next = lesson.stages[stage + 1];
   if (next === undefined) rememberLessons([lesson.id]);
-  // A story continues from the stored solutions, because its steps may not be possible from elsewhere.
+  // A story continues from the stored solutions, because its steps may not be possible from
+  // elsewhere.
   if (next !== undefined && (isAside || startsAgain(next) || next.kind === 'tell')) {
     beginStage(lesson, stage + 1);
     return;
@@ -388,7 +409,9 @@ export function leaveLesson(): void {
   writeAddress('place');
 }
 
-/** The last answer: the chosen text or the path of the chosen state, and whether the lab gave it. */
+/**
+ * The last answer: the chosen text or the path of the chosen state, and whether the lab gave it.
+ */
 const given = signal({ at: '', text: '', isShown: false });
 
 /** The answer to the stage; undefined before there is one. */
@@ -397,7 +420,10 @@ export const stageAnswer = computed(() => {
   return place && given.value.at === stageKey(place) ? given.value : undefined;
 });
 
-/** The demonstration that the chosen answer is wrong; undefined if it is right or there is no demonstration. */
+/**
+ * The demonstration that the chosen answer is wrong; undefined if it is right or there is no
+ * demonstration.
+ */
 export const refutation = computed(() => {
   const stage = stageNow.value;
   const text = stageAnswer.value?.text;
@@ -405,7 +431,10 @@ export const refutation = computed(() => {
   return stage.refutations?.[stage.choices.indexOf(text)];
 });
 
-/** Answers the question. The lab then plays the predicted steps, or those that refute a wrong answer. */
+/**
+ * Answers the question. The lab then plays the predicted steps, or those that refute a wrong
+ * answer.
+ */
 export function answerQuestion(text: string, isShown = false): void {
   const place = lessonPlace.value;
   if (place === undefined) return;
@@ -452,7 +481,10 @@ export const askedProcess = computed(() => {
   return isQuestionOpen.value && stage?.kind === 'foresee' ? stage.process : undefined;
 });
 
-/** Whether the lesson asks the reader to judge the trace. Until there is an answer, the lab hides its own verdict. */
+/**
+ * Whether the lesson asks the reader to judge the trace. Until there is an answer, the lab hides
+ * its own verdict.
+ */
 export const isToJudge = computed(() => {
   const stage = stageNow.value;
   return isQuestionOpen.value && stage?.kind === 'ask' && stage.aim === 'judge';

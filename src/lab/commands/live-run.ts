@@ -43,7 +43,10 @@ export function followRun(): void {
   });
 }
 
-/** The longer run, with the selection of the shorter one, so that new steps don't move the selection. */
+/**
+ * The longer run, with the selection of the shorter one, so that new steps don't move the
+ * selection.
+ */
 function staying({ selected }: Run, longer: Run): Run {
   return { ...longer, selected };
 }

@@ -17,7 +17,8 @@ export function followFile(): void {
   let done = Promise.resolve();
   const connect = () => {
     events?.close();
-    // A hidden tab doesn't connect, because a browser allows only six connections to a server across all tabs. On reconnecting, the server sends the file's state again.
+    // A hidden tab doesn't connect, because a browser allows only six connections to a server
+    // across all tabs. On reconnecting, the server sends the file's state again.
     if (document.hidden) return;
     events = new EventSource('own/changes');
     events.addEventListener('file', ({ data }: MessageEvent<string>) => {

@@ -82,7 +82,8 @@ export async function openAddress(hash: string): Promise<void> {
 
 /** Makes a protocol the open one. */
 function enter(shown: OpenProtocol, place: LessonPlace | undefined): void {
-  // The browser keeps the position in the page before, and restores it when that one is loaded again.
+  // The browser keeps the position in the page before, and restores it when that one is loaded
+  // again.
   if (isOtherPage(shown, place) && pageState.value.kind !== 'loading') scrollTo(0, 0);
   discardCheck();
   // The goal of a stage must not see the steps of another stage.
@@ -98,7 +99,9 @@ function isOtherPage({ entry }: OpenProtocol, place: LessonPlace | undefined): b
   return open.value?.entry !== entry || lessonPlace.value?.lesson.id !== place?.lesson.id;
 }
 
-/** An address with only the name of a protocol opens the variant that its recorded answer is about. */
+/**
+ * An address with only the name of a protocol opens the variant that its recorded answer is about.
+ */
 function withVariant(link: Link, { name, opening }: SpecEntry, hash: string): Link {
   if (hash !== `#${name}` || opening?.variant === undefined) return link;
   return { ...link, settings: { ...link.settings, parameters: opening.variant } };
@@ -213,8 +216,8 @@ function tellStep(session: Run): void {
 }
 
 /**
- * How to write an address: `step` replaces the current history entry, `place` adds one that the back button returns
- * to.
+ * How to write an address: `step` replaces the current history entry, `place` adds one that the
+ * back button returns to.
  */
 export type AddressKind = 'step' | 'place';
 
@@ -238,7 +241,10 @@ let timer: ReturnType<typeof setTimeout> | undefined;
 
 /** A step is written after this pause, in milliseconds, because writing an address is slow. */
 const restMs = 100;
-/** The milliseconds to wait before trying again, after the browser has refused to change the address. */
+/**
+ * The milliseconds to wait before trying again, after the browser has refused to change the
+ * address.
+ */
 const patienceMs = 1000;
 
 /**

@@ -11,7 +11,10 @@ import { notices } from '../state/page.ts';
 import { show } from './open.ts';
 import { isHarm, keepOn, playing, playMs, seed, speed, stopPlaying } from './player.ts';
 
-/** Why a message stays in flight while time passes: it is `delayed` until the reader delivers it, or `dropped` for good. */
+/**
+ * Why a message stays in flight while time passes: it is `delayed` until the reader delivers it, or
+ * `dropped` for good.
+ */
 export type Held = 'delayed' | 'dropped';
 
 /** The messages in flight that time doesn't deliver, by their texts. */
@@ -50,14 +53,17 @@ const bouncesMax = 12;
 
 let stoppedAt: Step | undefined;
 
-/** Whether time can pass after a step. After a violation, it can only resume if that violation has just stopped it. */
+/**
+ * Whether time can pass after a step. After a violation, it can only resume if that violation has
+ * just stopped it.
+ */
 export function canTimePass(step: Step): boolean {
   return step.violated.length === 0 || step === stoppedAt;
 }
 
 /**
- * Lets time pass, also after the reader has interfered, until harm is done. Or stops it. When nothing
- * more changes by itself, time waits for the reader.
+ * Lets time pass, also after the reader has interfered, until harm is done. Or stops it. When
+ * nothing more changes by itself, time waits for the reader.
  */
 export function passTime(): void {
   if (playing.value !== 'no') {
@@ -71,7 +77,8 @@ export function passTime(): void {
   const time = new PassingTime({
     fraction: () => random.fraction(),
     isHeld: (message) => heldAs(message) !== undefined,
-    // If a dropped message is sent again, release it: the reader dropped only the earlier copy. The first call only catches up on earlier steps.
+    // If a dropped message is sent again, release it: the reader dropped only the earlier copy. The
+    // first call only catches up on earlier steps.
     onSent: (message) => {
       if (!isFirst && heldAs(message) === 'dropped') holdBack(message, 'dropped');
       if (isFirst || isNewStep || last === undefined || !isBlocked(last, message)) return;

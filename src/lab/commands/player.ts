@@ -44,7 +44,10 @@ let beatTimer: ReturnType<typeof setTimeout> | undefined;
 /** The step that playing a branch has selected last. */
 let played: Step | undefined;
 
-/** Animates each step that directly follows the previously selected one, whether the reader or the lab has taken it. */
+/**
+ * Animates each step that directly follows the previously selected one, whether the reader or the
+ * lab has taken it.
+ */
 export function playBeats(): void {
   let last: Step | undefined;
   effect(() => {
@@ -85,7 +88,10 @@ export function playMs(): number {
 
 let timer: ReturnType<typeof setTimeout> | undefined;
 
-/** Plays the branch from the selected step, or stops. At the end, it starts over, or repeats the cycle. */
+/**
+ * Plays the branch from the selected step, or stops. At the end, it starts over, or repeats the
+ * cycle.
+ */
 export function play(): void {
   const session = open.value?.session;
   if (playing.value !== 'no') stopPlaying();
@@ -101,7 +107,8 @@ export function play(): void {
  * Plays steps of the current branch, each in its beats. The reader stops it by choosing a step.
  *
  * @param from - The number of the state to start in.
- * @param to - The number of the last step. By default, it plays up to the next harm, and repeats a cycle.
+ * @param to - The number of the last step. By default, it plays up to the next harm, and repeats a
+ *   cycle.
  */
 export function playSteps(from: number, to = Infinity): void {
   const session = open.value?.session;
@@ -119,7 +126,8 @@ export function playSteps(from: number, to = Infinity): void {
  * Repeats a function, starting immediately. Each time, it waits until the step has been played.
  *
  * @param next - Returns whether to continue.
- * @param waitMs - How long to wait. By default, one beat longer than the step, to look at the result.
+ * @param waitMs - How long to wait. By default, one beat longer than the step, to look at the
+ *   result.
  */
 export function keepOn(
   what: Exclude<Playing, 'no'>,
@@ -162,7 +170,10 @@ function toNextStep(last: number): boolean {
   return last < Infinity || !isHarm(played);
 }
 
-/** Whether a step is the first to violate a property, or its picture shows a new harm. Playing stops there. */
+/**
+ * Whether a step is the first to violate a property, or its picture shows a new harm. Playing stops
+ * there.
+ */
 export function isHarm(step: Step): boolean {
   const isNew = (name: string) =>
     step.path.find(({ violated }) => violated.includes(name)) === step;

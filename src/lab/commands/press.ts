@@ -1,13 +1,15 @@
 /**
- * A browser fires no click if the pressed element is replaced before the release. So whatever plays by itself waits while
- * a button of the mouse or a finger is down.
+ * A browser fires no click if the pressed element is replaced before the release. So whatever plays
+ * by itself waits while a button of the mouse or a finger is down.
  */
 import { signal } from '@preact/signals';
 
 /** Whether the reader is in the middle of a click or a drag. */
 export const isPressed = signal(false);
 
-/** The click of a finger comes within this many milliseconds after the release. A drag has no click. */
+/**
+ * The click of a finger comes within this many milliseconds after the release. A drag has no click.
+ */
 const clickDelayMs = 300;
 
 /** Keeps {@link isPressed} up to date. */

@@ -11,8 +11,8 @@ import { follow } from '../../traces/simulation/script.ts';
 import { inOtherModel, type Play } from '../session/play.ts';
 
 /**
- * Plays a prepared situation from the selected state. If one of its steps is not possible, nothing changes and the
- * reader is told why.
+ * Plays a prepared situation from the selected state. If one of its steps is not possible, nothing
+ * changes and the reader is told why.
  */
 export function playSituation(title: string): void {
   const before = open.value;
@@ -41,7 +41,9 @@ export function playSituation(title: string): void {
   }
 }
 
-/** Scrolls to the picture that plays the steps, because the buttons of situations are far below it. */
+/**
+ * Scrolls to the picture that plays the steps, because the buttons of situations are far below it.
+ */
 function scrollToStage(): void {
   const stage = document.querySelector('.stage-picture');
   const { top, bottom } = stage?.getBoundingClientRect() ?? { top: 0, bottom: 0 };

@@ -38,7 +38,10 @@ export interface ShownGraph {
   readonly depthMin: number;
 }
 
-/** The graph that the reader wants to see; undefined if it needs all states and they are not known yet. */
+/**
+ * The graph that the reader wants to see; undefined if it needs all states and they are not known
+ * yet.
+ */
 export function shownGraph(shown: OpenProtocol): ShownGraph | undefined {
   const { session } = shown;
   if (extent.value !== 'all') {

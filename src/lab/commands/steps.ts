@@ -111,7 +111,10 @@ export function allowAndTake(
   }
 }
 
-/** Partitions the network between a process and all the others. If the model doesn't allow it, the model is changed first. */
+/**
+ * Partitions the network between a process and all the others. If the model doesn't allow it, the
+ * model is changed first.
+ */
 export function cutOffProcess(id: string): void {
   const model = open.value?.model;
   if (model) allowAndTake('partition', ({ action }) => cutsOff(action, id, model), [id]);
@@ -121,7 +124,8 @@ export function cutOffProcess(id: string): void {
 export function shownOrder({ model }: OpenProtocol): readonly number[] {
   const kinds = Object.keys(actionStyles);
   const ids = model.processes.map(({ id }) => id);
-  // The sort is stable, so moves of the same kind keep their order. A request stays with its process even once it needs a larger model.
+  // The sort is stable, so moves of the same kind keep their order. A request stays with its
+  // process even once it needs a larger model.
   return movesHere.value
     .map(({ action }, choice) => ({
       choice,
@@ -132,7 +136,10 @@ export function shownOrder({ model }: OpenProtocol): readonly number[] {
     .map(({ choice }) => choice);
 }
 
-/** Selects a step of the branch by its number, or relative to the selected step. This stops playback. */
+/**
+ * Selects a step of the branch by its number, or relative to the selected step. This stops
+ * playback.
+ */
 export function goTo(where: { readonly step: number } | { readonly by: number }): void {
   const session = open.value?.session;
   if (session === undefined) return;
@@ -212,8 +219,9 @@ export function loadSteps(
 }
 
 /**
- * Applies a mutation in the smallest model that shows the bug, unless the reader's own model keeps more of the run.
- * Without a mutation, restores the protocol and keeps the model, so that both can be compared.
+ * Applies a mutation in the smallest model that shows the bug, unless the reader's own model keeps
+ * more of the run. Without a mutation, restores the protocol and keeps the model, so that both can
+ * be compared.
  */
 export function applyMutation(mutation: string | undefined): void {
   const shown = open.value;
@@ -228,7 +236,10 @@ export function applyMutation(mutation: string | undefined): void {
   changeModel(settingsOf(mended, shown.settings.spec).settings);
 }
 
-/** The number of steps of the branch that another model can repeat. 0 if the protocol rejects that model. */
+/**
+ * The number of steps of the branch that another model can repeat. 0 if the protocol rejects that
+ * model.
+ */
 function stepsKept(shown: OpenProtocol, changes: Partial<Settings>): number {
   if (tipOf(shown.session).depth === 0) return 0;
   try {

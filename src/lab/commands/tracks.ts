@@ -23,7 +23,10 @@ export interface Track {
   readonly bars: readonly TrackBar[];
 }
 
-/** For each property, by name: what it has asked for along the branch, and its results if they have changed. */
+/**
+ * For each property, by name: what it has asked for along the branch, and its results if they have
+ * changed.
+ */
 export function propertyTracks(shown: OpenProtocol): ReadonlyMap<string, readonly Track[]> {
   const branch = branchOf(shown.session);
   const truths = tipOf(shown.session).truths;

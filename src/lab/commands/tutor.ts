@@ -13,7 +13,10 @@ import { show } from './open.ts';
 import { playSteps, stopPlaying } from './player.ts';
 import { goToNode, takeAction } from './steps.ts';
 
-/** The milliseconds before a search starts by itself. A quick learner has made the next move by then. */
+/**
+ * The milliseconds before a search starts by itself. A quick learner has made the next move by
+ * then.
+ */
 const restMs = 300;
 
 /** The task in which the learner takes steps; undefined if there is none. */
@@ -41,7 +44,10 @@ const wantedHelp = computed(() => {
   return task === taskNow.value && step === here.value ? help : undefined;
 });
 
-/** The tutor's advice for the learner's state. The last search result also applies to the states on its solution, and to those after the goal became unreachable. */
+/**
+ * The tutor's advice for the learner's state. The last search result also applies to the states on
+ * its solution, and to those after the goal became unreachable.
+ */
 const adviceHere = computed<Advice | undefined>(() => {
   const last = advised.value;
   const step = here.value;
@@ -69,7 +75,11 @@ const authorsRest = computed(() => {
   return isSameModel ? restOfSolution(task, step) : undefined;
 });
 
-/** The state from which to search for a solution. On the author's solution, the goal is always reachable, so only a hint needs a search. Outside a lesson, the search waits until the reader asks for help. */
+/**
+ * The state from which to search for a solution. On the author's solution, the goal is always
+ * reachable, so only a hint needs a search. Outside a lesson, the search waits until the reader
+ * asks for help.
+ */
 const stepToSearch = computed(() => {
   const isTrying = lessonPlace.value !== undefined || asked.value?.task === taskNow.value;
   const isNeeded = wantedHelp.value !== undefined || (isTrying && authorsRest.value === undefined);
@@ -94,7 +104,10 @@ effect(() => {
   return () => end();
 });
 
-/** The first step after which the goal is proved to be out of reach, and whether it could still be reached before. */
+/**
+ * The first step after which the goal is proved to be out of reach, and whether it could still be
+ * reached before.
+ */
 export const hopelessMove = computed(() => {
   const { lostAt, way, isInBounds = false } = adviceHere.value ?? {};
   const step = lostAt === undefined || isReached.value ? undefined : here.value?.path[lostAt];
@@ -102,8 +115,9 @@ export const hopelessMove = computed(() => {
 });
 
 /**
- * The answer to the learner's request for the next move: the index of an enabled action, or the number of the step to go
- * back to, which is undefined for the start of the task. Undefined without a request.
+ * The answer to the learner's request for the next move: the index of an enabled action, or the
+ * number of the step to go back to, which is undefined for the start of the task. Undefined without
+ * a request.
  */
 export const moveHint = computed(() => {
   const advice = adviceHere.value;
@@ -133,7 +147,9 @@ export function takeBack(): void {
   else if (task !== undefined) beginStage(task.lesson, task.stage);
 }
 
-/** Plays a solution from the learner's state or, if none is known, from the last state that has one. */
+/**
+ * Plays a solution from the learner's state or, if none is known, from the last state that has one.
+ */
 export function showSolution(): void {
   const task = taskNow.value;
   const way = adviceHere.value?.way;

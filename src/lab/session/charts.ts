@@ -119,7 +119,10 @@ function whyNoTimeout(chart: ChartNow, arrow: OutlineArrow, around: GuardSurroun
     : `the timer ${trigger} fires in ${ticksText(left, around.model)}`;
 }
 
-/** Explains why a transition isn't taken although its event can arrive: another transition takes the event. */
+/**
+ * Explains why a transition isn't taken although its event can arrive: another transition takes the
+ * event.
+ */
 function rivalTakes(arrow: OutlineArrow, chart: ChartNow, around: GuardSurroundings): string {
   if (arrow.guard === null) return 'an earlier transition has priority';
   return guardIsFalse(arrow, chart, around);

@@ -82,7 +82,9 @@ export function whyNoFailureOf(
   return failure && whyNotPossible({ ...failure, max: failure.max ?? 0 });
 }
 
-/** Says that a failure isn't possible even with a higher budget, and which roles it is limited to. */
+/**
+ * Says that a failure isn't possible even with a higher budget, and which roles it is limited to.
+ */
 export function refusalText(model: Model, name: BudgetName): string {
   const { kind } = linkedBudgets.find((one) => one.name === name)!;
   const { roles = [], processes = [] } = budgetOf(model, kind) ?? {};
@@ -180,7 +182,10 @@ function codeChanges(chart: Chart, broken: Chart): readonly string[] {
   return [...begins, ...others];
 }
 
-/** Names a model without a size: by an equal size, or by its parameters that differ from the first size. */
+/**
+ * Names a model without a size: by an equal size, or by its parameters that differ from the first
+ * size.
+ */
 export function sizeText(own: Model): string {
   const { protocol, parameters } = own;
   const sizes = Object.keys(protocol.sizes);
@@ -283,8 +288,8 @@ export function possiblePartitions(enabled: readonly Enabled[]): readonly Possib
 }
 
 /**
- * Finds the partitions that a drag can mean. Processes that a partition does not name may be on either side. A
- * one-way partition has two directions, so there can be several results.
+ * Finds the partitions that a drag can mean. Processes that a partition does not name may be on
+ * either side. A one-way partition has two directions, so there can be several results.
  */
 export function partitionsForDrag(
   processes: readonly ProcessBox[],

@@ -1,6 +1,7 @@
 /**
- * Lets a run go on where its model ends. The run is repeated in slightly larger models, and their additional moves are
- * offered, too. The open model changes only when the reader takes such a move, so links keep their meaning.
+ * Lets a run go on where its model ends. The run is repeated in slightly larger models, and their
+ * additional moves are offered, too. The open model changes only when the reader takes such a move,
+ * so links keep their meaning.
  */
 import { fullLabelOf, type Action, type ActionKind } from '../../engine/system/action.ts';
 import { stepWith } from '../../engine/system/steps.ts';
@@ -53,7 +54,8 @@ export function furtherMoves({ settings, session }: Play): readonly FurtherMove[
 /**
  * Repeats all branches in the smallest model that has a further move.
  *
- * @returns That run, the index of the move among its enabled actions, and what else has changed, if anything.
+ * @returns That run, the index of the move among its enabled actions, and what else has changed, if
+ *   anything.
  */
 export function withFurtherMove(
   { session }: Play,
@@ -87,7 +89,8 @@ function firstRepair(moves: readonly Enabled[]): Enabled | undefined {
 }
 
 /**
- * Ends the partition, wakes every frozen process and restarts every crashed one, in a larger model if necessary.
+ * Ends the partition, wakes every frozen process and restarts every crashed one, in a larger model
+ * if necessary.
  *
  * @returns That run, and sentences on what else has changed and what couldn't be repaired.
  */
@@ -119,8 +122,8 @@ export function withAllRepairs(start: Play): { readonly play: Play; readonly not
 }
 
 /**
- * A counterexample with the sequel that its protocol declares. It stays as it is if it never ends, if a step isn't possible,
- * or if the sequel does no damage.
+ * A counterexample with the sequel that its protocol declares. It stays as it is if it never ends,
+ * if a step isn't possible, or if the sequel does no damage.
  */
 export function withSequel(play: Play): Play {
   const { model, settings, session } = play;
@@ -139,7 +142,10 @@ export function withSequel(play: Play): Play {
   }
 }
 
-/** Notices about how the model had to change for a move. One more request or retry needs none, but another variant or assumption can change a verdict. */
+/**
+ * Notices about how the model had to change for a move. One more request or retry needs none, but
+ * another variant or assumption can change a verdict.
+ */
 function changeNotices(before: Step, after: Step, { kind }: Action): readonly string[] {
   const isRoutine = kind === 'stimulus' || kind === 'timeout';
   const changes = Object.entries(after.model.parameters).flatMap(([name, value]) =>
@@ -156,7 +162,10 @@ function changeNotices(before: Step, after: Step, { kind }: Action): readonly st
   ];
 }
 
-/** The settings with which a crashed process can restart. Undefined if it can already, or the protocol has no recovery for it. */
+/**
+ * The settings with which a crashed process can restart. Undefined if it can already, or the
+ * protocol has no recovery for it.
+ */
 export function recoverySettings(
   { model, settings }: Omit<Play, 'session'>,
   id: string,
@@ -175,7 +184,8 @@ export function recoverySettings(
 }
 
 function extensionsAt({ model, state, partition }: Step, settings: Settings): readonly Extension[] {
-  // Try raising a bound by up to the number of processes. Processes may take turns within it, as proposers do with ballots, so one more may not be enough.
+  // Try raising a bound by up to the number of processes. Processes may take turns within it, as
+  // proposers do with ballots, so one more may not be enough.
   const raised = (from: Settings) =>
     (model.protocol.freePlay?.bounds ?? []).map((name) =>
       model.processes.map((_, index) =>
@@ -200,7 +210,10 @@ function withValues(settings: Settings, values: object): Settings {
   return { ...settings, parameters: { ...settings.parameters, ...Object.fromEntries(texts) } };
 }
 
-/** A larger model, and its state after each step of the run. The state is undefined after a step that the model can't take. */
+/**
+ * A larger model, and its state after each step of the run. The state is undefined after a step
+ * that the model can't take.
+ */
 interface Replica {
   readonly stepper: ModelStepper;
   readonly states: Map<Step, Int32Array | undefined>;
@@ -233,7 +246,10 @@ function movesIn(settings: Settings, end: Step): readonly Enabled[] {
   }
 }
 
-/** The state after an action. It tries the cheap successors first: only a stretch of time needs `find`, which describes every enabled action. */
+/**
+ * The state after an action. It tries the cheap successors first: only a stretch of time needs
+ * `find`, which describes every enabled action.
+ */
 function slotsAfter(stepper: ModelStepper, from: Int32Array, action: Action) {
   return (stepWith(stepper.successors(from), action) ?? stepper.find(from, action)?.taken)?.slots;
 }

@@ -65,7 +65,8 @@ describe('lessonsAfter', () => {
     expect(linkAfter('why-it-is-hard')).toBe('#spec?n=a-command-survives.0');
     expect(linkAfter('take-a-number', '../')).toBe('../learn/pitfalls.html');
     expect(linkAfter('a-stale-read', '../')).toBe('../learn/quiz.html');
-    // Without the site, the lab tells the pitfalls one by one, except for the one that is in a course.
+    // Without the site, the lab tells the pitfalls one by one, except for the one that is in a
+    // course.
     expect(linkAfter('take-a-number')).toBe('#spec?n=dead-or-slow.0');
     expect(linkAfter('out-of-order')).toBe('#spec?n=no-fencing-token.0');
   });

@@ -12,7 +12,10 @@ import { begin, selectedNode } from '../../traces/simulation/run.ts';
 import { fitsLabel, follow } from '../../traces/simulation/script.ts';
 import { playOf, type Play } from './play.ts';
 
-/** A lesson with a single task, which can be taken without being a course: to violate a property by hand. */
+/**
+ * A lesson with a single task, which can be taken without being a course: to violate a property by
+ * hand.
+ */
 export function isTask({ stages }: Lesson): boolean {
   return stages.length === 1 && stages[0]?.kind === 'do';
 }
@@ -35,13 +38,15 @@ interface ListedLesson extends Pick<Lesson, 'id' | 'title' | 'number'> {
 export type LessonLink = NonNullable<Lesson['next']>;
 
 /**
- * The lessons to continue with, the best one first: the next step of the learning path. Off that path, it is the next number or,
- * after a story or a task, the lesson that it names or the first one about the same protocol.
+ * The lessons to continue with, the best one first: the next step of the learning path. Off that
+ * path, it is the next number or, after a story or a task, the lesson that it names or the first
+ * one about the same protocol.
  *
  * @param spec - The name of the protocol of the lesson.
  * @param listed - All lessons, in the order of their numbers.
  * @param done - The ids of the completed lessons.
- * @param site - The path to the site, which has the pitfalls on one page, and the quiz. Undefined without a site.
+ * @param site - The path to the site, which has the pitfalls on one page, and the quiz. Undefined
+ *   without a site.
  */
 export function lessonsAfter(
   { id, number, next }: Pick<Lesson, 'id' | 'number' | 'next'>,
@@ -101,7 +106,8 @@ export function panesOfLesson({
 }: Pick<StagePlace, 'lesson' | 'stage'>): readonly string[] | undefined {
   const { panes, stages } = lesson;
   if (panes === undefined) return undefined;
-  // The chart pane of a `foresee` stage doesn't carry over, because it would only take room from later pictures.
+  // The chart pane of a `foresee` stage doesn't carry over, because it would only take room from
+  // later pictures.
   const added = stages
     .slice(0, stage + 1)
     .flatMap((one, index) => (one.kind === 'foresee' && index < stage ? [] : (one.panes ?? [])));
@@ -109,8 +115,9 @@ export function panesOfLesson({
 }
 
 /**
- * The violations that a lesson points out. A stage is about one property: that of its task or, for a question, that of
- * the task before it. A stage without one points out only what is unexpected, so that normal behavior is no alarm.
+ * The violations that a lesson points out. A stage is about one property: that of its task or, for
+ * a question, that of the task before it. A stage without one points out only what is unexpected,
+ * so that normal behavior is no alarm.
  *
  * @param violated - The names of the violated properties.
  * @param isExpected - Whether the model is known to violate a property.
@@ -140,8 +147,9 @@ function isDoing(stage: Stage): stage is DoStage {
 const fewMax = 6;
 
 /**
- * The texts of the messages that a stage is not about: those that are in flight when it starts, and that neither its
- * solution nor an answer uses. A few are no clutter, unless the network keeps messages.
+ * The texts of the messages that a stage is not about: those that are in flight when it starts, and
+ * that neither its solution nor an answer uses. A few are no clutter, unless the network keeps
+ * messages.
  */
 export function leftoverMessages(
   { lesson, stage }: Pick<StagePlace, 'lesson' | 'stage'>,
@@ -177,8 +185,8 @@ export function indicesAmong(
 }
 
 /**
- * Whether a short list of actions has this one. A network that keeps messages can deliver each of them forever, mostly
- * without effect.
+ * Whether a short list of actions has this one. A network that keeps messages can deliver each of
+ * them forever, mostly without effect.
  *
  * @param left - The {@link leftoverMessages} of the stage.
  */

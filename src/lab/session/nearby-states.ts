@@ -35,7 +35,8 @@ export interface NearbyStates {
 /**
  * Explores a few steps from the selected state, and adds the last steps before it.
  *
- * Cost: one expansion per state, except at the greatest distance. Results are cached with the stepper.
+ * Cost: one expansion per state, except at the greatest distance. Results are cached with the
+ * stepper.
  *
  * @param steps - The distance to explore, at least 1.
  */
@@ -81,8 +82,8 @@ export function nearbyStates(session: Run, steps: number): NearbyStates {
 }
 
 /**
- * Labels each next state with its differences from the selected one. The selected state and earlier ones show their
- * chart states instead, since differences would read backwards.
+ * Labels each next state with its differences from the selected one. The selected state and earlier
+ * ones show their chart states instead, since differences would read backwards.
  *
  * @param hereId - The number of the selected state. Earlier states have lower numbers.
  */

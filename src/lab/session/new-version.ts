@@ -14,15 +14,20 @@ import { playOf, type Play } from './play.ts';
 export interface Repeated extends Play {
   /** What could not be kept, in sentences. */
   readonly notices: readonly string[];
-  /** The full branches that this version can only partly repeat. A later version may allow them again. */
+  /**
+   * The full branches that this version can only partly repeat. A later version may allow them
+   * again.
+   */
   readonly cut: readonly WrittenBranch[];
 }
 
 /**
- * Repeats the steps of all branches in a new version of the protocol, by their labels and as far as they are possible.
+ * Repeats the steps of all branches in a new version of the protocol, by their labels and as far as
+ * they are possible.
  *
  * @param before - The session with the old version.
- * @param cutEarlier - The branches that earlier versions have cut short. Those that are possible again join the run.
+ * @param cutEarlier - The branches that earlier versions have cut short. Those that are possible
+ *   again join the run.
  */
 export function inNewVersion(
   protocol: Protocol,

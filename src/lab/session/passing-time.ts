@@ -16,7 +16,10 @@ const momentsPerTimer = 40;
 const momentsPerMessage = 4;
 /** The maximum number of actions without an effect in one update of the simulated time. */
 const idleMax = 100;
-/** The maximum number of times that the same request is sent automatically. The reader can send more. */
+/**
+ * The maximum number of times that the same request is sent automatically. The reader can send
+ * more.
+ */
 const requestsMax = 3;
 
 /** The callbacks through which simulated time gets random numbers and interacts with the page. */
@@ -31,9 +34,14 @@ export interface Watcher {
 
 /** The running timers and the repeated messages between two steps, for animation. */
 export interface Countdowns {
-  /** For each process with timers, the part that is left of the one that fires first, from 1 to 0. */
+  /**
+   * For each process with timers, the part that is left of the one that fires first, from 1 to 0.
+   */
   readonly timers: ReadonlyMap<string, number>;
-  /** Messages that are sent again and change no state, such as heartbeats, with the part of their way that is left. */
+  /**
+   * Messages that are sent again and change no state, such as heartbeats, with the part of their
+   * way that is left.
+   */
   readonly repeats: readonly (Envelope & { readonly left: number })[];
 }
 
@@ -45,18 +53,23 @@ interface Planned {
 }
 
 /**
- * Lets time pass: messages arrive, timers fire, and users send requests. It causes no failures and repairs none.
+ * Lets time pass: messages arrive, timers fire, and users send requests. It causes no failures and
+ * repairs none.
  *
- * Timers take as long as their charts say, messages a tenth of the shortest timer, each stretched by a random factor from
- * 1 to 2. So timers rarely fire too early, and a leader is elected soon. Users start one after the other. From then on, they
- * act before timers fire, and prefer the request that their role declares first.
+ * Timers take as long as their charts say, messages a tenth of the shortest timer, each stretched
+ * by a random factor from 1 to 2. So timers rarely fire too early, and a leader is elected soon.
+ * Users start one after the other. From then on, they act before timers fire, and prefer the
+ * request that their role declares first.
  */
 export class PassingTime {
   readonly #watcher: Watcher;
   #now = 0;
   /** The scheduled actions, by their labels. */
   readonly #planned = new Map<string, Planned>();
-  /** The messages that were delivered since they were last sent. A network that keeps messages could deliver them forever. */
+  /**
+   * The messages that were delivered since they were last sent. A network that keeps messages could
+   * deliver them forever.
+   */
   readonly #delivered = new Set<string>();
   /** How often each request was sent, by its label. */
   readonly #requests = new Map<string, number>();
@@ -75,7 +88,8 @@ export class PassingTime {
   /**
    * Lets a moment pass after a step. Without a timer to watch, it skips to the next action.
    *
-   * @returns The index of the enabled action that happens; undefined if nothing changes in this moment.
+   * @returns The index of the enabled action that happens; undefined if nothing changes in this
+   *   moment.
    */
   next(step: Step): number | undefined {
     this.#catchUp(step);
@@ -89,13 +103,17 @@ export class PassingTime {
       if (!first.enabled.isIdle) return step.enabled.indexOf(first.enabled);
       this.#note(step, first.enabled);
       this.#plan(step);
-      // After a timeout that changes no state, end this moment, so that the heartbeat it has sent is shown in transit.
+      // After a timeout that changes no state, end this moment, so that the heartbeat it has sent
+      // is shown in transit.
       if (first.enabled.action.kind === 'timeout') return undefined;
     }
     return undefined;
   }
 
-  /** The running timers and the repeated messages, for animation. A timed model counts its own ticks instead. */
+  /**
+   * The running timers and the repeated messages, for animation. A timed model counts its own ticks
+   * instead.
+   */
   countdowns(): Countdowns {
     const timers = new Map<string, number>();
     const repeats: Countdowns['repeats'][number][] = [];
@@ -121,7 +139,8 @@ export class PassingTime {
     const seen = this.#seen;
     if (step === seen) return;
     const { path } = step;
-    // Compare labels instead of identity, because the same steps may have been repeated in another model.
+    // Compare labels instead of identity, because the same steps may have been repeated in another
+    // model.
     const isLater = seen !== undefined && path[seen.depth]?.taken?.label === seen.taken?.label;
     if (!isLater)
       for (const known of [this.#planned, this.#delivered, this.#requests]) known.clear();
@@ -131,7 +150,10 @@ export class PassingTime {
     this.#seen = step;
   }
 
-  /** Notes what an action does besides changing the state: it restarts timers, and sends messages again. */
+  /**
+   * Notes what an action does besides changing the state: it restarts timers, and sends messages
+   * again.
+   */
   #note(
     { stepper, slots, model }: Step,
     { action, label }: Pick<Enabled, 'action' | 'label'>,
@@ -223,7 +245,10 @@ export class PassingTime {
   }
 }
 
-/** The position of a request's process among the processes that accept requests initially, which staggers their starts. 0 for a request that isn't possible initially. */
+/**
+ * The position of a request's process among the processes that accept requests initially, which
+ * staggers their starts. 0 for a request that isn't possible initially.
+ */
 function turnOf(label: string, atFirst: readonly Enabled[]): number {
   const requests = atFirst.flatMap(({ action, label: own }) =>
     action.kind === 'stimulus' ? { process: action.process, isMeant: own === label } : [],

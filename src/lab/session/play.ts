@@ -56,7 +56,8 @@ interface WantedFailure {
 }
 
 /**
- * The same run in a model that allows one more failure of a kind, and the index of that failure among the enabled actions.
+ * The same run in a model that allows one more failure of a kind, and the index of that failure
+ * among the enabled actions.
  *
  * @returns Undefined if the failure isn't possible there either.
  */

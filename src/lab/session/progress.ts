@@ -10,7 +10,10 @@ export interface SavedProgress extends Homework {
 
 const format = 'faultline-progress';
 
-/** Writes progress as a file. The homework keeps its check digits, so editing it here is no easier than in its own file. */
+/**
+ * Writes progress as a file. The homework keeps its check digits, so editing it here is no easier
+ * than in its own file.
+ */
 export function progressToJson({ done, ...work }: SavedProgress): string {
   const homework: unknown = JSON.parse(homeworkToJson(work));
   return JSON.stringify({ format, done, homework }, undefined, 2);
@@ -38,8 +41,9 @@ async function readHomework(file: unknown): Promise<Homework> {
 }
 
 /**
- * Adds the work of a file to that of the browser. A stage that either side has solved stays solved, with that side's
- * solution. Otherwise, the work of the browser counts as the later one. Adding the same file again changes nothing.
+ * Adds the work of a file to that of the browser. A stage that either side has solved stays solved,
+ * with that side's solution. Otherwise, the work of the browser counts as the later one. Adding the
+ * same file again changes nothing.
  */
 export function mergeWork(own: LessonWork, loaded: LessonWork): LessonWork {
   return mergeRecords(own, loaded, (one, other) => mergeRecords(one, other, mergeStage));
@@ -101,7 +105,10 @@ export function readStoredWork(text: string): {
   return { value, isDamaged: JSON.stringify(value) !== JSON.stringify(stored) };
 }
 
-/** Whether a stored value is valid work on a stage. The homework schema checks the same, but is too large to load on the front page. */
+/**
+ * Whether a stored value is valid work on a stage. The homework schema checks the same, but is too
+ * large to load on the front page.
+ */
 function isStageWork(work: unknown): boolean {
   if (!isRecord(work)) return false;
   const { attempts, hints, isShown, isSolved = true, answers = [], steps = [], sets = [] } = work;

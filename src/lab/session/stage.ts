@@ -11,8 +11,8 @@ import type { Action } from '../../engine/system/action.ts';
 import { briefSentence } from '../../report/step-description.ts';
 
 /**
- * The indices of the messages in flight that were delivered before. A network with `delivery: 'keeps'` can deliver them
- * again, but an audience needs to see what is on its way.
+ * The indices of the messages in flight that were delivered before. A network with
+ * `delivery: 'keeps'` can deliver them again, but an audience needs to see what is on its way.
  */
 export function deliveredMessages({ path, model, state }: Step): ReadonlySet<number> {
   if (model.network.delivery !== 'keeps') return new Set();
@@ -30,11 +30,12 @@ function deliveredBy(action: Action | undefined): string | undefined {
 }
 
 /**
- * The indices of the messages in flight that say nothing about what can happen next, in a network that keeps messages:
- * those that their receiver ignores, unless they are new. A failure doesn't bring them back: a message that can't arrive
- * is judged by the last state in which it could.
+ * The indices of the messages in flight that say nothing about what can happen next, in a network
+ * that keeps messages: those that their receiver ignores, unless they are new. A failure doesn't
+ * bring them back: a message that can't arrive is judged by the last state in which it could.
  *
- * @param isIdleShown - Whether a message that changes nothing, but was never delivered, is still of interest.
+ * @param isIdleShown - Whether a message that changes nothing, but was never delivered, is still of
+ *   interest.
  */
 export function spentMessages(
   step: Step,
@@ -67,7 +68,8 @@ function canArrive(step: Step, message: Envelope): boolean {
 /**
  * A step, as sentences for an audience. Empty for an initial state.
  *
- * @param beat - While the cause travels, the picture doesn't show the effects yet, so the caption doesn't either.
+ * @param beat - While the cause travels, the picture doesn't show the effects yet, so the caption
+ *   doesn't either.
  */
 export function captionOf(step: Step, beat?: Beat): string {
   const whole = step.isTaken() ? briefSentence(step, step.before.looks, step.looks) : '';
@@ -81,7 +83,10 @@ interface StillOptions {
   readonly theme?: Theme;
 }
 
-/** The state after a step as an SVG document, with the looks of its processes and the signs of a violation. */
+/**
+ * The state after a step as an SVG document, with the looks of its processes and the signs of a
+ * violation.
+ */
 export function stillPicture(
   step: Step,
   { title, violated, theme = 'auto' }: StillOptions,

@@ -16,7 +16,8 @@ export interface StateGrouping<What> {
 /**
  * The ways to group the states of a model. Undefined stands for the first one that is small enough.
  *
- * @param here - The processes in some state. Their numeric values, such as terms, can be used for grouping.
+ * @param here - The processes in some state. Their numeric values, such as terms, can be used for
+ *   grouping.
  */
 export function groupingsOf(
   model: Model,

@@ -11,8 +11,9 @@ export type Swap =
   | { readonly kind: 'refused'; readonly because: string };
 
 /**
- * Swaps a step with the one before it, in a new branch that repeats all other steps. This is refused if one step
- * causes the other, or if the two orders lead to different states. The selected step number stays the same.
+ * Swaps a step with the one before it, in a new branch that repeats all other steps. This is
+ * refused if one step causes the other, or if the two orders lead to different states. The selected
+ * step number stays the same.
  *
  * @param step - The number of the later step, at least 2.
  *

@@ -22,7 +22,10 @@ function letterOf(slots: Int32Array): string {
   return String.fromCharCode(...slots);
 }
 
-/** The obligations on a path of states that are letters: `a` meets the premise, `m` the conclusion, `b` both, `n` none. */
+/**
+ * The obligations on a path of states that are letters: `a` meets the premise, `m` the conclusion,
+ * `b` both, `n` none.
+ */
 function obligationsOn(kind: string, letters: string, cycleStart?: number) {
   const branch = stepsThrough({ view: (slots: Int32Array) => letterOf(slots) }, letters);
   const property = {
@@ -64,8 +67,8 @@ describe('obligationsOf', () => {
 });
 
 /**
- * The status of the property `a` leads to `m` on a path of states that are letters. A cycle that only stutters, or that
- * returns to `x`, is unfair. Any other cycle may repeat forever.
+ * The status of the property `a` leads to `m` on a path of states that are letters. A cycle that
+ * only stutters, or that returns to `x`, is unfair. Any other cycle may repeat forever.
  */
 function statusOn(letters: string, kind = 'leadsTo') {
   const isLike = (slots: Int32Array, letter: string) => slots[0] === letter.charCodeAt(0);
@@ -104,7 +107,10 @@ const one = (label: string, kind = 'deliver', isIdle = false) => ({
   action: { kind },
   isIdle,
 });
-/** The enabled actions in each state of the branch `i`, `a`, `b`, which ends in a cycle of `a` and `b`. */
+/**
+ * The enabled actions in each state of the branch `i`, `a`, `b`, which ends in a cycle of `a` and
+ * `b`.
+ */
 const enabled: Readonly<Record<string, readonly object[]>> = {
   0: [one('i'), one('early')],
   1: [one('a'), one('c'), one('idle', 'deliver', true), one('crash', 'crash')],

@@ -15,7 +15,9 @@ import { fullLabelOf, isFault } from '../../engine/system/action.ts';
 import type { LassoJudgement } from '../../engine/verdict/liveness.ts';
 import type { Enabled } from '../../traces/simulation/stepper.ts';
 
-/** The values that some of the violated properties read. Empty if the step violates none of them. */
+/**
+ * The values that some of the violated properties read. Empty if the step violates none of them.
+ */
 export function violationCauses({ causes }: Step, names: readonly string[]): ReadCauses {
   const considered = [...causes].map(
     ([part, readers]) => [part, readers.filter((name) => names.includes(name))] as const,
@@ -39,7 +41,8 @@ export interface Obligation {
 }
 
 /**
- * The obligations of a liveness property along a branch, in order. One that is met immediately is left out.
+ * The obligations of a liveness property along a branch, in order. One that is met immediately is
+ * left out.
  *
  * @param cycleStart - The number of steps before the cycle; undefined if there is none.
  * @returns undefined if the property has no obligations.
@@ -78,15 +81,19 @@ export type LivenessStatus =
   /** The property isn't met yet. `isAsked` says whether it is required already. */
   | { readonly kind: 'open'; readonly isAsked: boolean }
   /**
-   * It can stay unmet forever: the steps after the first `start` form a cycle, or nothing else has to happen.
-   * `because` says why fairness does not rule this out.
+   * It can stay unmet forever: the steps after the first `start` form a cycle, or nothing else has
+   * to happen. `because` says why fairness does not rule this out.
    */
   | { readonly kind: 'never'; readonly start: number; readonly because: readonly string[] }
-  /** The steps after the first `start` form a cycle, but fairness requires the actions in `to` to be taken. */
+  /**
+   * The steps after the first `start` form a cycle, but fairness requires the actions in `to` to be
+   * taken.
+   */
   | { readonly kind: 'unfair'; readonly start: number; readonly to: readonly string[] };
 
 /**
- * Decides whether a path meets a liveness property, or whether it can continue forever without meeting it.
+ * Decides whether a path meets a liveness property, or whether it can continue forever without
+ * meeting it.
  *
  * @param way - The steps from an initial state on.
  */
@@ -114,7 +121,8 @@ export function livenessStatus(way: readonly Step[], name: string): LivenessStat
 }
 
 /**
- * Evaluates a liveness property on a run that repeats the steps after the first `cycleStart` forever.
+ * Evaluates a liveness property on a run that repeats the steps after the first `cycleStart`
+ * forever.
  *
  * @param way - The steps from an initial state on.
  * @returns undefined if the property is not about infinite runs.
@@ -133,8 +141,9 @@ export function judgedOnCycle(
 const typicalStepsMax = 40;
 
 /**
- * A run that violates a liveness property and begins with one of the spec's situations, which say more than the shortest
- * run. After the situation, nothing fails and nothing is repaired, and the other actions take turns.
+ * A run that violates a liveness property and begins with one of the spec's situations, which say
+ * more than the shortest run. After the situation, nothing fails and nothing is repaired, and the
+ * other actions take turns.
  *
  * @param start - A run whose initial state is selected.
  */
@@ -170,8 +179,8 @@ export interface NeverTaken extends Pick<Enabled, 'label' | 'action' | 'says'> {
 }
 
 /**
- * The actions that the cycle at the end of the branch never takes, most often enabled first. Failures are left out,
- * since fairness never requires them.
+ * The actions that the cycle at the end of the branch never takes, most often enabled first.
+ * Failures are left out, since fairness never requires them.
  *
  * @returns Empty if there is no cycle or it takes every enabled action.
  */

@@ -30,8 +30,8 @@ export function wholeSentence(step: Effects): string {
 }
 
 /**
- * Short names for the actions of a state. Of a message or an event, a name has only the fields that distinguish the
- * action from others: `server2 receives requestVote(term=1) from server1`.
+ * Short names for the actions of a state. Of a message or an event, a name has only the fields that
+ * distinguish the action from others: `server2 receives requestVote(term=1) from server1`.
  */
 export function shortNames(actions: readonly Effects[]): readonly string[] {
   const alike = new Map<string, EventData[]>();
@@ -46,7 +46,8 @@ export function shortNames(actions: readonly Effects[]): readonly string[] {
     if (own === undefined || others.length < 2) return brief;
     const told: Record<string, unknown> & EventData = { type: own.type };
     let rivals = others;
-    // Fields that are lists come first, because a reader recognizes a message by the entries that it carries.
+    // Fields that are lists come first, because a reader recognizes a message by the entries that
+    // it carries.
     const lists = Object.entries(own).filter(([, value]) => Array.isArray(value));
     for (const [name, value] of [...lists, ...Object.entries(own)]) {
       const same = rivals.filter((other) => toJson(other[name]) === toJson(value));
@@ -64,7 +65,10 @@ function toJson(value: unknown): string {
   return JSON.stringify(jsonData(value));
 }
 
-/** The text that tells apart steps with the same sentence: the fields of their events, or else the process that takes them. */
+/**
+ * The text that tells apart steps with the same sentence: the fields of their events, or else the
+ * process that takes them.
+ */
 function differenceOf({ action }: Effects, told: EventData, areFieldsAlike: boolean): string {
   const sender = 'from' in action ? ` from ${action.from}` : '';
   const route = areFieldsAlike && 'process' in action ? `${sender} to ${action.process}` : '';
@@ -129,7 +133,8 @@ export const derived = 'derived';
 /**
  * A value of a state, in words.
  *
- * @param path - The owner and the name: `server1 state` or `server1 term`. The owner may be a monitor or `derived`.
+ * @param path - The owner and the name: `server1 state` or `server1 term`. The owner may be a
+ *   monitor or `derived`.
  * @param follows - The derived values, by name.
  * @returns undefined if the model has no such value.
  */
@@ -196,7 +201,10 @@ function wordsIn(text: string): readonly string[] {
   return [...text.matchAll(anyWord)].map(([found]) => words.get(found.toLowerCase()) as string);
 }
 
-/** The texts in a list of records, such as the commands in the entries of a log. None for other values. */
+/**
+ * The texts in a list of records, such as the commands in the entries of a log. None for other
+ * values.
+ */
 function carriedValues(field: unknown): readonly string[] {
   if (!Array.isArray(field)) return [];
   return field

@@ -36,7 +36,10 @@ function loadFile(name: string): void {
   });
 }
 
-/** Loads the layout of a chart. Null if there is none, as can happen with custom parameters. Then only the chart's picture is missing. */
+/**
+ * Loads the layout of a chart. Null if there is none, as can happen with custom parameters. Then
+ * only the chart's picture is missing.
+ */
 async function load(name: string): Promise<ChartLayout | null> {
   try {
     return ((await loadJson(`charts/${name}.json`)) ?? null) as ChartLayout | null;
@@ -53,12 +56,17 @@ export interface ChartSource {
   readonly arrows: Readonly<Record<string, readonly [from: number, to: number]>>;
 }
 
-/** The id of a process's chart among the sources. For a chart without one, that is the name of the role. */
+/**
+ * The id of a process's chart among the sources. For a chart without one, that is the name of the
+ * role.
+ */
 export function sourceIdOf({ outline, role }: ChartNow): string {
   return outline.id === '(machine)' ? role : outline.id;
 }
 
-/** A chart's source as it is stored. The lines of a file are stored only once, with its first chart. */
+/**
+ * A chart's source as it is stored. The lines of a file are stored only once, with its first chart.
+ */
 type StoredSource = Omit<ChartSource, 'lines'> & Partial<Pick<ChartSource, 'lines'>>;
 
 /** The loaded source code of charts, by spec. */

@@ -19,7 +19,10 @@ export interface CodeEditor {
   readonly replace: (text: string) => void;
   /** Replaces the messages. */
   readonly mark: (messages: readonly LineMessage[]) => void;
-  /** Highlights some lines, counted from 1, and scrolls to them, until the text changes. Or ends the highlight. */
+  /**
+   * Highlights some lines, counted from 1, and scrolls to them, until the text changes. Or ends the
+   * highlight.
+   */
   readonly highlight: (lines: readonly [from: number, to: number] | undefined) => void;
   /** Selects the start of a line, counted from 1. */
   readonly goTo: (line: number) => void;

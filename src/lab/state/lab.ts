@@ -33,7 +33,10 @@ export const open = signal<OpenProtocol | undefined>(undefined);
 /** The status of the check of the open model. */
 export const checking = signal<Checking>({ kind: 'none' });
 
-/** The answer to "Can it go wrong?", or the progress of its search. It says nothing about any other model. */
+/**
+ * The answer to "Can it go wrong?", or the progress of its search. It says nothing about any other
+ * model.
+ */
 export interface ShownAnswer extends Headline, Pick<Play, 'model'> {
   readonly offer?: Offer | undefined;
   /** Runs the check again in the browser. Present if the answer is a recorded one. */
@@ -57,7 +60,10 @@ export function discardCheck(start?: () => () => void): void {
 }
 /** The lesson that the reader has started. */
 export const lessonPlace = signal<LessonPlace | undefined>(undefined);
-/** The stage that the learner is in. Without a lesson, it is the task about the open model, if there is one. */
+/**
+ * The stage that the learner is in. Without a lesson, it is the task about the open model, if there
+ * is one.
+ */
 export const currentPlace = computed<LessonPlace | undefined>(() => {
   const shown = open.value;
   if (lessonPlace.value !== undefined || shown === undefined) return lessonPlace.value;
@@ -70,7 +76,10 @@ export const furtherHere = computed(() =>
   open.value === undefined || lessonPlace.value !== undefined ? [] : furtherMoves(open.value),
 );
 
-/** The moves that the reader can take: the enabled actions, with their indices, and then {@link furtherHere}. */
+/**
+ * The moves that the reader can take: the enabled actions, with their indices, and then
+ * {@link furtherHere}.
+ */
 export const movesHere = computed(() => [
   ...(open.value === undefined ? [] : selectedNode(open.value.session).enabled),
   ...furtherHere.value.map(({ move }) => move),
@@ -85,7 +94,8 @@ const firstStageOf = memoizeLast((lesson: Lesson): LessonPlace => ({ lesson, sta
  */
 export function alarmsAt({ model, violated }: Step, place = lessonPlace.value): readonly string[] {
   if (place === undefined) return violated;
-  // A lesson with a diagram shows the limits of clocks, and may run a mutation on purpose, so it points out no violations.
+  // A lesson with a diagram shows the limits of clocks, and may run a mutation on purpose, so it
+  // points out no violations.
   if (place.lesson.diagram !== undefined) return [];
   const expected = model.protocol.expectationsFor(model.parameters, model);
   return violationsOfStage(place, violated, (name) => expected[name] === 'violated');

@@ -8,7 +8,10 @@ export const maximizedPane = signal('');
 
 /** Where a pane is shown. */
 export interface PanePlace {
-  /** The name under which readers show and hide the pane. A pane without a name belongs to another pane. */
+  /**
+   * The name under which readers show and hide the pane. A pane without a name belongs to another
+   * pane.
+   */
   readonly name?: string;
   /** The pane's tab beside the picture. Undefined for a pane that is always visible. */
   readonly tab?: TabName;
@@ -41,7 +44,10 @@ export const presenterView = 'stage';
 export const isFigure =
   window.parent !== window && location.hash.split(/[?&]/).includes(`v=${presenterView}`);
 
-/** Whether the reader can see the page. A frame can be scrolled out of view, and then nothing plays in it. */
+/**
+ * Whether the reader can see the page. A frame can be scrolled out of view, and then nothing plays
+ * in it.
+ */
 export const isInView = signal(true);
 if (window.parent !== window) {
   const tell = (entries: readonly IntersectionObserverEntry[]) => {
@@ -108,7 +114,10 @@ export const isSimple = computed(
   () => !isUnfolded.value && lessonPlace.value === undefined && hidden.value.size === 0,
 );
 
-/** Whether the simple view lists the steps that can happen next. Their keyboard shortcuts also work without the list. */
+/**
+ * Whether the simple view lists the steps that can happen next. Their keyboard shortcuts also work
+ * without the list.
+ */
 export const areActionsListed = signal(false);
 
 /** Whether the list of next steps takes the place of the tabs, which then follow below it. */

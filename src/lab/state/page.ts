@@ -80,7 +80,10 @@ export function storedNames(start: string): readonly string[] {
   }
 }
 
-/** Stores a value in this browser or, without one, removes it. Returns false if storage is full or blocked. */
+/**
+ * Stores a value in this browser or, without one, removes it. Returns false if storage is full or
+ * blocked.
+ */
 export function storeValue(name: string, value: string | undefined): boolean {
   try {
     if (value === undefined) localStorage.removeItem(prefix + name);

@@ -1,4 +1,7 @@
-/** The reader's progress and homework. They are stored only in this browser, and all its tabs share them. */
+/**
+ * The reader's progress and homework. They are stored only in this browser, and all its tabs share
+ * them.
+ */
 import { computed, signal } from '@preact/signals';
 import { checkDigits } from '../../traces/files/check-digits.ts';
 import type { LessonWork, StageWork } from '../../traces/lessons/read-homework.ts';
@@ -12,8 +15,9 @@ interface Format<Value> {
 }
 
 /**
- * A stored value. A change applies to the text that is stored at that moment, never to a copy, so it keeps what other tabs
- * have written. If the browser refuses to store a change, the change is applied again with the next one.
+ * A stored value. A change applies to the text that is stored at that moment, never to a copy, so
+ * it keeps what other tabs have written. If the browser refuses to store a change, the change is
+ * applied again with the next one.
  */
 class SharedValue<Value> {
   readonly #name: string;
@@ -85,7 +89,9 @@ export const progress = computed<SavedProgress>(() => ({
 
 /** Whether the reader has worked on any stage. */
 export const hasHomework = computed(() => Object.keys(work.value).length > 0);
-/** Whether some progress exists only in this tab, because the browser's storage is full or blocked. */
+/**
+ * Whether some progress exists only in this tab, because the browser's storage is full or blocked.
+ */
 export const isProgressUnstored = computed(() => done.isUnstored || work.isUnstored);
 /** Whether a part of the stored homework can't be read. */
 export const isHomeworkDamaged = computed(() => work.isDamaged);

@@ -26,8 +26,8 @@ interface RunContext {
 }
 
 /**
- * Judges a run up to a step. It names one property: the one that the removed rule protects, or else the latest harm, a
- * trade-off, or the main safety property.
+ * Judges a run up to a step. It names one property: the one that the removed rule protects, or else
+ * the latest harm, a trade-off, or the main safety property.
  */
 export function runHeadline(step: Step, { chosen, starved = [] }: RunContext = {}): RunHeadline {
   const { model, depth } = step;
@@ -63,7 +63,8 @@ function safeHeadline({ model, judged, looks: { outage } }: Step): RunHeadline {
   );
   const name = mainAmong(model, kept);
   const main = model.properties[name ?? ''];
-  // An outage doesn't mean that nothing completes: earlier votes still count, and a mutation may need fewer.
+  // An outage doesn't mean that nothing completes: earlier votes still count, and a mutation may
+  // need fewer.
   if (main !== undefined && outage !== undefined) {
     return { tone: undefined, word: 'Safe so far', claim: `${capitalized(outage)}.` };
   }

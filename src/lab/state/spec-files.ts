@@ -45,8 +45,8 @@ function isProtocol(value: unknown): value is Protocol {
 }
 
 /**
- * Files embedded in the page. A page opened from a disk can load neither modules nor workers, so `faultline lab`
- * writes them into `whole.js`.
+ * Files embedded in the page. A page opened from a disk can load neither modules nor workers, so
+ * `faultline lab` writes them into `whole.js`.
  */
 export interface EmbeddedFiles {
   /** Functions that load the page, the worker and the specs, by their paths. */

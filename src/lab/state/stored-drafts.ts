@@ -1,13 +1,17 @@
 /**
- * Keeps the editor's unsaved text in the browser. Each draft has a name of its own, and the tab that edits it holds a lock
- * on that name. So tabs never overwrite each other's drafts, and the draft of a closed tab is free for the next one.
+ * Keeps the editor's unsaved text in the browser. Each draft has a name of its own, and the tab
+ * that edits it holds a lock on that name. So tabs never overwrite each other's drafts, and the
+ * draft of a closed tab is free for the next one.
  */
 import { parsedObject } from '../session/progress.ts';
 import { keepInTab, storedNames, storedValue, storeValue, tabValue } from './page.ts';
 
 /** An unsaved text. */
 export interface StoredDraft {
-  /** The absolute path of the file. Labs for different files can have the same address, one after the other. */
+  /**
+   * The absolute path of the file. Labs for different files can have the same address, one after
+   * the other.
+   */
   readonly path: string;
   readonly text: string;
   /** The text of the file that was edited; undefined if the file didn't exist. */
@@ -26,7 +30,10 @@ export function hasStoredDrafts(): boolean {
   return storedNames(prefix).length > 0;
 }
 
-/** Takes a draft of a file that no other tab is editing: this tab's own before a reload, or else the newest. */
+/**
+ * Takes a draft of a file that no other tab is editing: this tab's own before a reload, or else the
+ * newest.
+ */
 export async function claimDraft(path: string): Promise<StoredDraft | undefined> {
   if (ownName !== undefined) return draftNamed(ownName);
   const names = [tabValue(tabKey) ?? '', ...storedNames(prefix).toSorted().toReversed()];

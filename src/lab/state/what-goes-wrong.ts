@@ -33,7 +33,10 @@ export interface Searched {
 /** The failures that are tried if a model is safe without them. */
 const furtherKinds = ['pause', 'crash', 'partition'] as const;
 
-/** Budgets for a model that holds: one pause, one crash and one partition, each alone, unless the model has it or leaves it out. */
+/**
+ * Budgets for a model that holds: one pause, one crash and one partition, each alone, unless the
+ * model has it or leaves it out.
+ */
 export function furtherFailures(model: Model): readonly Settings['budgets'][] {
   const allowed = linkedBudgets.filter(({ kind }) => (budgetOf(model, kind)?.max ?? 0) !== 0);
   const none = Object.fromEntries(allowed.map(({ name }) => [name, 0]));
@@ -49,7 +52,10 @@ export function unmodeledFailures(model: Model): readonly string[] {
   );
 }
 
-/** Budgets for a model that has too many states: each of its failures once, and alone. The model has these runs, too. */
+/**
+ * Budgets for a model that has too many states: each of its failures once, and alone. The model has
+ * these runs, too.
+ */
 export function fewerFailures(model: Model): readonly Settings['budgets'][] {
   const allowed = linkedBudgets.flatMap(({ kind, name }) => {
     const max = budgetOf(model, kind)?.max;
@@ -59,7 +65,11 @@ export function fewerFailures(model: Model): readonly Settings['budgets'][] {
   return allowed.map((own) => Object.fromEntries(allowed.map((one) => [one.name, +(one === own)])));
 }
 
-/** The violation to show. A finite counterexample comes before an infinite one. Within each group, the mutation's target comes first, then an unexpected violation, then a known weakness. Otherwise, the order of the spec and of the searches decides. */
+/**
+ * The violation to show. A finite counterexample comes before an infinite one. Within each group,
+ * the mutation's target comes first, then an unexpected violation, then a known weakness.
+ * Otherwise, the order of the spec and of the searches decides.
+ */
 export function worstFound<One extends Searched>(searches: readonly One[]) {
   const found = searches.flatMap((searched, order) => {
     const { protocol, mutation = '' } = searched.model;
@@ -78,7 +88,10 @@ export function worstFound<One extends Searched>(searches: readonly One[]) {
   return found.sort((one, other) => one.rank - other.rank || one.place - other.place)[0];
 }
 
-/** Whether the protocol gives up a property by design in this model, so that its violation is no harm. */
+/**
+ * Whether the protocol gives up a property by design in this model, so that its violation is no
+ * harm.
+ */
 export function isTradeOff(model: Model, name: string): boolean {
   const { protocol, mutation = '' } = model;
   return (
@@ -88,7 +101,10 @@ export function isTradeOff(model: Model, name: string): boolean {
   );
 }
 
-/** Whether a check has visited every state and decided every property, without an unexpected violation. */
+/**
+ * Whether a check has visited every state and decided every property, without an unexpected
+ * violation.
+ */
 export function isProven({ checked: { ending, verdict } }: Searched): boolean {
   return ending === 'complete' && (verdict === 'holds' || verdict === 'holds in bounds');
 }
@@ -109,7 +125,8 @@ function isSafe({ model, checked: { symbolic, verdict, ending, properties } }: S
  * Answers whether a protocol can go wrong, and says where the searches have looked.
  *
  * @param whole - The search of the model itself.
- * @param others - If that one is exhausted, the searches with {@link furtherFailures}. Otherwise, those with fewer failures.
+ * @param others - If that one is exhausted, the searches with {@link furtherFailures}. Otherwise,
+ *   those with fewer failures.
  */
 export function headlineOf(whole: Searched, others: readonly Searched[]): Headline {
   const searches = [whole, ...others];
@@ -161,7 +178,10 @@ export function headlineOf(whole: Searched, others: readonly Searched[]): Headli
   return { word: 'No', ...scope, claim: `${capitalized(claim)}.`, line, details };
 }
 
-/** What the first search with a bound of its own has covered. Undefined if no search has chosen a bound. */
+/**
+ * What the first search with a bound of its own has covered. Undefined if no search has chosen a
+ * bound.
+ */
 function offerAmong(
   whole: Searched,
   others: readonly Searched[],
@@ -171,7 +191,8 @@ function offerAmong(
   const { scope, beyond, accept } = bounded.checked.chosen;
   const when = bounded.checked.leftOut === 'times' ? ' at sampled times:' : '';
   const line = `No violation${when} ${scope}, ${settingText(bounded.model)}.${beyond}`;
-  // If only the search with a further failure needed a bound, the open model has no bound to accept.
+  // If only the search with a further failure needed a bound, the open model has no bound to
+  // accept.
   return bounded === whole ? { line, accept } : { line };
 }
 
@@ -219,7 +240,10 @@ export function harmOf({ properties }: Model, name: string): string {
   return properties[name]?.harm ?? `this can fail: “${properties[name]?.says ?? name}”`;
 }
 
-/** The property that the protocol is mainly about: the one that its first mutation violates, or else its first property. */
+/**
+ * The property that the protocol is mainly about: the one that its first mutation violates, or else
+ * its first property.
+ */
 export function mainProperty({
   protocol: { mutations },
   mutation = '',
@@ -238,7 +262,10 @@ function mainClaim({ model, checked }: Searched): string | undefined {
   return kept.find(({ name }) => name === main)?.says;
 }
 
-/** The most important of some properties: the first promise of the protocol, else its main property, else the first one. */
+/**
+ * The most important of some properties: the first promise of the protocol, else its main property,
+ * else the first one.
+ */
 export function mainAmong(model: Model, names: readonly string[]): string | undefined {
   const declared = model.mutation === undefined ? model.protocol.promises?.[0]?.properties[0] : '';
   return [declared, mainProperty(model)].find((name) => names.includes(name ?? '')) ?? names[0];
@@ -275,7 +302,10 @@ function searchText(searched: Searched): string {
   ].join(' ');
 }
 
-/** The states of a search, with the numbers that bound its model: `all 288 states with 3 servers and 1 crash`. */
+/**
+ * The states of a search, with the numbers that bound its model:
+ * `all 288 states with 3 servers and 1 crash`.
+ */
 function statesText({
   model,
   checked: { distinct, symbolic, ending, isReduced, bound },

@@ -25,7 +25,10 @@ export interface ModelOrder {
 
 /** What a worker is asked to do with a model. */
 export type WorkerTask =
-  /** For a draft, the first size is checked, because the text in the editor may have other sizes than the file. */
+  /**
+   * For a draft, the first size is checked, because the text in the editor may have other sizes
+   * than the file.
+   */
   | { readonly kind: 'check'; readonly options: LabSearchOptions; readonly isDraft?: boolean }
   | ({ readonly kind: 'answer' } & AnswerLimits)
   /** The nearest violation from a state, of any property by default. */
@@ -75,12 +78,18 @@ export type Acceptance = Pick<BoundOffer, 'line' | 'acceptWith' | 'isRaised'>;
 export interface ChosenBound {
   /** The runs that were checked completely, such as `with up to 3 × begin for each writer`. */
   readonly scope: string;
-  /** Sentences on what keeps growing, and how far random runs took it, with a leading space. Empty if only time was bounded. */
+  /**
+   * Sentences on what keeps growing, and how far random runs took it, with a leading space. Empty
+   * if only time was bounded.
+   */
   readonly beyond: string;
   readonly accept: Acceptance;
 }
 
-/** The answer to a report of progress. A check waits for it, so the page can stop it and continue it later. */
+/**
+ * The answer to a report of progress. A check waits for it, so the page can stop it and continue it
+ * later.
+ */
 export type ContinueOrder = 'continue';
 
 /** The progress of a check. */
@@ -111,9 +120,15 @@ export interface CheckedModel extends Omit<SearchCounters, 'liveness'> {
   /** The search options used. */
   readonly options: LabSearchOptions;
   readonly symbolic?: CheckResult['symbolic'];
-  /** Whether the plain search ended at its limit on states, and the count is that of a search with fewer states. */
+  /**
+   * Whether the plain search ended at its limit on states, and the count is that of a search with
+   * fewer states.
+   */
   readonly isReduced?: boolean;
-  /** How many repeated messages the verdict covers, in sentences; undefined if the search had every state. */
+  /**
+   * How many repeated messages the verdict covers, in sentences; undefined if the search had every
+   * state.
+   */
   readonly repeats?: string | undefined;
   /** The unexercised parts of the spec, in a sentence; undefined if there are none. */
   readonly never: string | undefined;
@@ -147,7 +162,10 @@ export type CheckNews =
   | { readonly kind: 'looking'; readonly line: string }
   | { readonly kind: 'answer'; readonly headline: Headline }
   | { readonly kind: 'hint'; readonly hint: NearestViolation }
-  /** The tutor's advice. A `first advice` comes from a short search, and the result of a longer search follows. */
+  /**
+   * The tutor's advice. A `first advice` comes from a short search, and the result of a longer
+   * search follows.
+   */
   | { readonly kind: 'advice' | 'first advice'; readonly advice: Advice }
   | { readonly kind: 'shortened'; readonly trace: TraceFile }
   | {
@@ -269,7 +287,10 @@ export function verdictText({
   return `${verdict}${isSampled ? ', at sampled times' : ''}${but}`;
 }
 
-/** What a check in the browser can't cover completely. That takes the zone search, which needs Node's inspector. */
+/**
+ * What a check in the browser can't cover completely. That takes the zone search, which needs
+ * Node's inspector.
+ */
 export type LeftOut = 'times' | 'waits' | 'counters';
 
 /** For each gap of a check in the browser, the text that introduces the command that closes it. */
@@ -279,7 +300,10 @@ export const leftOutTexts = {
   counters: 'A browser checks runs up to a bound. To try a proof for all runs, run',
 } satisfies Record<LeftOut, string>;
 
-/** A sentence, with a leading space, that names the kinds of faults that a pass doesn't cover. Empty if there are none. */
+/**
+ * A sentence, with a leading space, that names the kinds of faults that a pass doesn't cover. Empty
+ * if there are none.
+ */
 export function notTriedText(untried: readonly string[] = []): string {
   return untried.length === 0 ? '' : ` Not tried: ${untried.join(', ')}.`;
 }
@@ -294,7 +318,8 @@ export function acceptText({ isRaised }: Acceptance): string {
  * The equivalent command, without the state limit of the browser.
  *
  * @param path - The path of your own protocol; by default, the spec is a bundled one.
- * @param declared - The protocol's parameters, which take precedence over options with the same names.
+ * @param declared - The protocol's parameters, which take precedence over options with the same
+ *   names.
  */
 export function commandFor(
   settings: Settings,
@@ -332,7 +357,10 @@ export function commandFor(
   return argv.map(shellWord).join(' ');
 }
 
-/** What a check without a violation has shown. It guarantees nothing about states that it hasn't reached. */
+/**
+ * What a check without a violation has shown. It guarantees nothing about states that it hasn't
+ * reached.
+ */
 export function unviolatedText({
   distinct,
   ending,

@@ -100,7 +100,10 @@ function Course({ lessons }: { readonly lessons: readonly (ListedLesson & CardPr
   );
 }
 
-/** All protocols by the question that they answer, each with its stories. The reader's own come first. */
+/**
+ * All protocols by the question that they answer, each with its stories. The reader's own come
+ * first.
+ */
 function Protocols() {
   const own = specs.value.filter(({ path }) => path !== undefined);
   const bundled = specs.value.filter((one) => !own.includes(one));

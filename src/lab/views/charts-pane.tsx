@@ -30,7 +30,9 @@ import { enabledHere, selectedNode } from '../../traces/simulation/run.ts';
 /** With more processes than this, the processes of a role share one picture of their chart. */
 const picturesMax = 5;
 
-/** The process in whose chart a transition was clicked that several actions take. Its list opens. */
+/**
+ * The process in whose chart a transition was clicked that several actions take. Its list opens.
+ */
 const manyWays = signal<string | undefined>(undefined);
 
 /** The statechart of each process, with its current state and last transition. */
@@ -55,7 +57,10 @@ export function ChartsPane({ shown }: { readonly shown: OpenProtocol }) {
   );
 }
 
-/** Whether to draw charts without details. Such layouts only exist for lessons that show the charts pane. */
+/**
+ * Whether to draw charts without details. Such layouts only exist for lessons that show the charts
+ * pane.
+ */
 function areBrief(): boolean {
   const place = lessonPlace.value;
   if (place === undefined || !isGuided.value) return false;
@@ -68,7 +73,10 @@ interface SharedChartProps {
   readonly shown: OpenProtocol;
 }
 
-/** A chart for several processes. It shows the last process that acted, unless the reader selects another. */
+/**
+ * A chart for several processes. It shows the last process that acted, unless the reader selects
+ * another.
+ */
 function SharedChart({ charts, shown }: SharedChartProps) {
   const [choice, choose] = useState({ id: '', at: -1 });
   const { selected } = shown.session;

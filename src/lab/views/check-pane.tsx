@@ -320,7 +320,10 @@ function NumberField({ label, value, take, ...rest }: NumberFieldProps) {
   );
 }
 
-/** Whether the command line accepts the parameters. A run in the lab can raise a bound above its maximum. */
+/**
+ * Whether the command line accepts the parameters. A run in the lab can raise a bound above its
+ * maximum.
+ */
 function isInRange({ loaded: { protocol }, settings }: OpenModel): boolean {
   return withRoomFor(protocol, settings.parameters) === protocol;
 }

@@ -125,7 +125,10 @@ function Differences({ shown, now }: { readonly shown: OpenProtocol; readonly no
   );
 }
 
-/** Whether both branches of a comparison exist in a run. The comparison may be left over from another model. */
+/**
+ * Whether both branches of a comparison exist in a run. The comparison may be left over from
+ * another model.
+ */
 function isThere(session: Run, { left, right }: Comparing): boolean {
   return session.nodes[left] !== undefined && session.nodes[right] !== undefined;
 }

@@ -117,7 +117,10 @@ const Why = memoized(({ name, node }: WhyProps) => {
   );
 });
 
-/** The maximum number of values to show of those that a property read. The last values decide the result. */
+/**
+ * The maximum number of values to show of those that a property read. The last values decide the
+ * result.
+ */
 const shownMax = 12;
 
 interface ReadListProps {
@@ -221,7 +224,9 @@ function circleText(start: number, end: number): string {
     : `Steps ${start + 1} to ${end} form a cycle`;
 }
 
-/** Explains an infinite run: what repeats, what never happens, and which actions are never taken. */
+/**
+ * Explains an infinite run: what repeats, what never happens, and which actions are never taken.
+ */
 export function CyclePane({ shown }: { readonly shown: OpenProtocol }) {
   const forEver = cycleIn(shown);
   if (forEver === undefined) return null;
@@ -286,7 +291,10 @@ export function CyclePane({ shown }: { readonly shown: OpenProtocol }) {
   );
 }
 
-/** Says how often a starved action is enabled. Weak fairness covers actions that are always enabled, and strong fairness also those that are enabled repeatedly. */
+/**
+ * Says how often a starved action is enabled. Weak fairness covers actions that are always enabled,
+ * and strong fairness also those that are enabled repeatedly.
+ */
 function oftenText({ after, states }: NeverTaken): string {
   return after.length === states
     ? 'always enabled'

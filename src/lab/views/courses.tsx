@@ -9,7 +9,9 @@ interface CourseStepsProps {
   readonly current?: string;
 }
 
-/** The numbered steps of a course, with a tick for each one that is done, and its page for teachers. */
+/**
+ * The numbered steps of a course, with a tick for each one that is done, and its page for teachers.
+ */
 export function CourseSteps({ course, current }: CourseStepsProps) {
   const site = sitePath();
   return (

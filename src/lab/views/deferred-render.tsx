@@ -10,8 +10,8 @@ interface DeferredProps<Value> {
 const restMs = 200;
 
 /**
- * Defers an expensive component while it is outside the viewport, until its value stops changing. Renders immediately
- * when it is near the viewport.
+ * Defers an expensive component while it is outside the viewport, until its value stops changing.
+ * Renders immediately when it is near the viewport.
  */
 export function DeferredRender<Value>({ value, children }: DeferredProps<Value>) {
   const holder = useRef<HTMLDivElement>(null);

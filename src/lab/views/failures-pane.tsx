@@ -7,7 +7,10 @@ import { ActionButton } from './actions-pane.tsx';
 import { Pane, useRoving } from './pane.tsx';
 import { selectedNode } from '../../traces/simulation/run.ts';
 
-/** The possible failures with their remaining budgets, and the prepared situations. A lesson lists only the failures. */
+/**
+ * The possible failures with their remaining budgets, and the prepared situations. A lesson lists
+ * only the failures.
+ */
 export function FailuresPane({ shown }: { readonly shown: OpenProtocol }) {
   const roving = useRoving<HTMLDivElement>();
   const { model, session } = shown;

@@ -59,7 +59,10 @@ interface Found {
   readonly problem?: string;
 }
 
-/** Computes and draws the graph. If the spec throws an error, it returns the error's message instead. */
+/**
+ * Computes and draws the graph. If the spec throws an error, it returns the error's message
+ * instead.
+ */
 function found(shown: OpenProtocol): Found {
   try {
     const looked = shownGraph(shown);

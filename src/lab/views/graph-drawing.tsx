@@ -78,7 +78,10 @@ export function GraphDrawing({ shown, looked, picture }: DrawingProps) {
   );
 }
 
-/** The node to explain: under the pointer, or else focused. Scrolling under a resting pointer does not count. */
+/**
+ * The node to explain: under the pointer, or else focused. Scrolling under a resting pointer does
+ * not count.
+ */
 function usePointing() {
   const [underMouse, setUnderMouse] = useState<number | undefined>(undefined);
   const [atKeys, setAtKeys] = useState<number | undefined>(undefined);

@@ -34,7 +34,9 @@ export function Icon({ name }: { readonly name: IconName }) {
   );
 }
 
-/** The menu with everything that is rarely needed. It closes after a choice, or a click elsewhere. */
+/**
+ * The menu with everything that is rarely needed. It closes after a choice, or a click elsewhere.
+ */
 export function Menu({ children }: { readonly children: ComponentChildren }) {
   const menu = useRef<HTMLDetailsElement>(null);
   useEffect(() => {
@@ -45,7 +47,8 @@ export function Menu({ children }: { readonly children: ComponentChildren }) {
       if (isChoice && own.contains(document.activeElement)) own.querySelector('summary')?.focus();
       if (isChoice || !own.contains(target)) own.open = false;
     };
-    // Listen in the capture phase, so that the menu closes before a choice opens a dialog. The dialog then returns the focus to the menu's button.
+    // Listen in the capture phase, so that the menu closes before a choice opens a dialog. The
+    // dialog then returns the focus to the menu's button.
     document.addEventListener('click', close, true);
     return () => document.removeEventListener('click', close, true);
   }, []);

@@ -40,7 +40,10 @@ interface PageAnswer extends ShownAnswer {
   readonly isOwnRun?: boolean;
 }
 
-/** The headline about the reader's run, and beside it a panel that says whether other runs can go wrong. */
+/**
+ * The headline about the reader's run, and beside it a panel that says whether other runs can go
+ * wrong.
+ */
 export function VerdictHeadline({ shown, children }: VerdictProps) {
   const { entry, model } = shown;
   const bug = model.protocol.mutations[model.mutation ?? '']?.says;
@@ -87,7 +90,8 @@ function useRunHeadline(shown: OpenProtocol): RunHeadline {
 }
 
 /**
- * The panel that says whether any run can go wrong, and what was checked. If the run on the page goes wrong, only the headline names the harm.
+ * The panel that says whether any run can go wrong, and what was checked. If the run on the page
+ * goes wrong, only the headline names the harm.
  *
  * @param own - The headline beside it.
  */
@@ -144,7 +148,10 @@ function OtherRuns({ shown, own }: VerdictProps & { readonly own: RunHeadline })
   );
 }
 
-/** Where an answer shows how to accept its bound. For a bundled spec, that goes into the details, because the reader has no protocol to change. */
+/**
+ * Where an answer shows how to accept its bound. For a bundled spec, that goes into the details,
+ * because the reader has no protocol to change.
+ */
 function acceptingParts({ accept, leftOut }: Headline, command: string, isBundled: boolean) {
   if (accept === undefined) return {};
   return isBundled
@@ -158,7 +165,9 @@ export function AcceptBound({
   command,
 }: {
   readonly accept: Acceptance;
-  /** The command for the same check. Undefined if the preceding text already ends with that command. */
+  /**
+   * The command for the same check. Undefined if the preceding text already ends with that command.
+   */
   readonly command: string | undefined;
 }) {
   return (
@@ -170,7 +179,10 @@ export function AcceptBound({
   );
 }
 
-/** Whether a run has a state outside the protocol's `constraint`, such as a state with too high a term. */
+/**
+ * Whether a run has a state outside the protocol's `constraint`, such as a state with too high a
+ * term.
+ */
 function leavesConstraint({ path, stepper }: Step): boolean {
   try {
     return path.some(({ slots }) => !stepper.isWithinBounds(slots));
@@ -180,14 +192,20 @@ function leavesConstraint({ path, stepper }: Step): boolean {
   }
 }
 
-/** Keeps an answer as it is during a click. A longer text could push the pressed button away from the pointer. */
+/**
+ * Keeps an answer as it is during a click. A longer text could push the pressed button away from
+ * the pointer.
+ */
 function useSteady(answer: PageAnswer): PageAnswer {
   const kept = useRef(answer);
   if (!isPressed.value || kept.current.model !== answer.model) kept.current = answer;
   return kept.current;
 }
 
-/** The words that qualify the answer to "Can it go wrong?". A plain "Yes" would seem to contradict a property that the headline beside it says holds. */
+/**
+ * The words that qualify the answer to "Can it go wrong?". A plain "Yes" would seem to contradict a
+ * property that the headline beside it says holds.
+ */
 function scopeOf(
   { scope, word, leftOut, run }: ShownAnswer,
   { kept }: RunHeadline,
@@ -198,7 +216,10 @@ function scopeOf(
   return isSampled ? [scope, 'at sampled times'].filter(Boolean).join(', ') : scope;
 }
 
-/** The answer for the open model, which is looked for if there is none. A run that goes wrong comes first. */
+/**
+ * The answer for the open model, which is looked for if there is none. A run that goes wrong comes
+ * first.
+ */
 function useVerdict(shown: OpenProtocol, harmful: Step | undefined): PageAnswer {
   const { entry, model, session } = shown;
   useEffect(() => lookUnasked(shown), [model]);
@@ -217,15 +238,20 @@ function useVerdict(shown: OpenProtocol, harmful: Step | undefined): PageAnswer 
   return { ...known, claim: ofRun.claim, line: ofRun.line, offer: undefined, isOwnRun: true };
 }
 
-/** The class of a headline. The longer it is, the smaller its type, so that the picture stays in place. */
+/**
+ * The class of a headline. The longer it is, the smaller its type, so that the picture stays in
+ * place.
+ */
 export function headlineSize({ length }: { readonly length: number }): string {
   return length <= 62 ? 'short' : length <= 165 ? 'long' : 'longest';
 }
 
 /**
- * The answer to "Can it go wrong?" if the reader's own run violates a property, which needs no search.
+ * The answer to "Can it go wrong?" if the reader's own run violates a property, which needs no
+ * search.
  *
- * @param harmful - The step that the page's headline names. A run can do harm twice, and both must count the same steps.
+ * @param harmful - The step that the page's headline names. A run can do harm twice, and both must
+ *   count the same steps.
  */
 function headlineOfRun(shown: OpenProtocol, harmful: Step | undefined): Headline | undefined {
   const found = decidingStepIn(shown);

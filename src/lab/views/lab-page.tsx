@@ -36,7 +36,10 @@ import { PaneChooser, Panes } from './panes.tsx';
 import { Presenter } from './presenter.tsx';
 import { Timeline } from './timeline.tsx';
 
-/** An open protocol: a headline, the picture with what is beside it, and the timeline. Trace files can be dropped on it. */
+/**
+ * An open protocol: a headline, the picture with what is beside it, and the timeline. Trace files
+ * can be dropped on it.
+ */
 export function LabPage() {
   const shown = open.value;
   if (shown === undefined) return null;
@@ -119,7 +122,10 @@ function Address() {
   return <p class="address">{address.value}</p>;
 }
 
-/** A link that moves the focus to a part of the page. It must not change the address, which stores the current state. */
+/**
+ * A link that moves the focus to a part of the page. It must not change the address, which stores
+ * the current state.
+ */
 function SkipLink({ to, children }: { readonly to: string; readonly children: string }) {
   return (
     <a

@@ -31,7 +31,10 @@ interface PlaceProps {
 /** Whether a story has told its last part. What it has shown is then the headline. */
 const isConcluded = computed(() => storyNow.value?.isOver === true && storyNow.value.parts > 0);
 
-/** The top of a lesson: the reader's progress, the headline, and the button to continue. Its children are the menu. */
+/**
+ * The top of a lesson: the reader's progress, the headline, and the button to continue. Its
+ * children are the menu.
+ */
 export function LessonLead({ place, children }: PlaceProps & { children?: ComponentChildren }) {
   const course = placeInCourse(place.lesson.id)?.course;
   const { headline, rest } = textsNow(place);
@@ -62,7 +65,10 @@ export function LessonLead({ place, children }: PlaceProps & { children?: Compon
   );
 }
 
-/** On a phone, the feedback and the button to continue. The feedback on an answer stays with the choices. */
+/**
+ * On a phone, the feedback and the button to continue. The feedback on an answer stays with the
+ * choices.
+ */
 export function LessonFoot({ place }: PlaceProps) {
   const hasOutcome =
     hasFoot.value && isStageOver.value && (!isQuestion.value || comparisonNow.value !== undefined);
@@ -147,11 +153,15 @@ function WayOn({ place }: PlaceProps) {
   );
 }
 
-/** Goes on to the next sentence of a story, or to the next stage. A story that was left starts again. */
+/**
+ * Goes on to the next sentence of a story, or to the next stage. A story that was left starts
+ * again.
+ */
 export function ContinueButton({ place }: PlaceProps) {
   const button = useRef<HTMLButtonElement>(null);
   useEffect(() => {
-    // Focus the button if nothing else has the focus, so that Enter continues. That happens after opening a link, and after the action that solved a task has disappeared.
+    // Focus the button if nothing else has the focus, so that Enter continues. That happens after
+    // opening a link, and after the action that solved a task has disappeared.
     if (document.activeElement === document.body) button.current?.focus({ preventScroll: true });
   }, []);
   const leave = () => {

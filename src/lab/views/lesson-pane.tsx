@@ -74,7 +74,10 @@ export function TaskPane() {
   );
 }
 
-/** What a stage has beside the picture: its explanation, choices and outcome. Or the end of the lesson. */
+/**
+ * What a stage has beside the picture: its explanation, choices and outcome. Or the end of the
+ * lesson.
+ */
 export function LessonSide({ place }: { readonly place: LessonPlace }) {
   const stage = stageNow.value;
   if (stage === undefined) return <LessonEnd lesson={place.lesson} />;
@@ -120,7 +123,10 @@ function LessonEnd({ lesson }: { readonly lesson: Lesson }) {
   );
 }
 
-/** The choices. Once there is an answer, the right one is green, and a wrong one that was chosen is red. */
+/**
+ * The choices. Once there is an answer, the right one is green, and a wrong one that was chosen is
+ * red.
+ */
 function Question({ stage }: { readonly stage: Extract<Stage, { kind: 'ask' | 'foresee' }> }) {
   const given = stageAnswer.value?.text;
   const right = rightAnswer(stage);

@@ -28,12 +28,17 @@ import type { Step } from '../../traces/simulation/step.ts';
 
 type OpenSpec = Pick<OpenProtocol, 'entry' | 'loaded'>;
 
-/** What a lesson is printed as: a sheet for students, an answer key, or these slides, which are SVG documents. */
+/**
+ * What a lesson is printed as: a sheet for students, an answer key, or these slides, which are SVG
+ * documents.
+ */
 const handout = signal<'sheet' | 'key' | readonly string[]>('sheet');
 /** Whether the page is about to be printed. */
 const isPrepared = signal(false);
 
-/** Whether the page is on the reader's own computer, so that other people can't open its address. */
+/**
+ * Whether the page is on the reader's own computer, so that other people can't open its address.
+ */
 const isPrivate =
   location.protocol === 'file:' || /^(?:localhost|127\..*|\[::1\])$/.test(location.hostname);
 
@@ -242,7 +247,10 @@ function report(error: unknown): void {
   notices.value = [problemOf(error)];
 }
 
-/** The slides of a lesson, as SVG documents: its title, each sentence, task or question, each answer and each ending. */
+/**
+ * The slides of a lesson, as SVG documents: its title, each sentence, task or question, each answer
+ * and each ending.
+ */
 function slidesOf(shown: OpenSpec, lesson: Lesson): readonly string[] {
   const slides = lesson.stages.flatMap((stage, index) => {
     const place = { lesson, stage: index };

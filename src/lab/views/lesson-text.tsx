@@ -36,10 +36,16 @@ export const comparisonNow = computed(() =>
     : undefined,
 );
 
-/** Whether the main button and the feedback are below the timeline, within reach of the thumb on a phone. */
+/**
+ * Whether the main button and the feedback are below the timeline, within reach of the thumb on a
+ * phone.
+ */
 export const hasFoot = computed(() => isNarrow.value && !isPresented.value);
 
-/** What a stage has shown, once it is over. It is red for a wrong answer, and not green if it tells of harm. */
+/**
+ * What a stage has shown, once it is over. It is red for a wrong answer, and not green if it tells
+ * of harm.
+ */
 export function StageOutcome() {
   const place = currentPlace.value;
   const stage = place?.lesson.stages[place.stage];
@@ -66,7 +72,10 @@ export function StageOutcome() {
   );
 }
 
-/** Names the right answer unless the reader has chosen it, because the text that follows explains that answer. */
+/**
+ * Names the right answer unless the reader has chosen it, because the text that follows explains
+ * that answer.
+ */
 function AnswerVerdict({ stage }: { readonly stage: AskStage | ForeseeStage }) {
   const { text = '', isShown = false } = stageAnswer.value ?? {};
   const answer = `The answer is “${choiceLabel(stage, rightAnswer(stage))}”`;
@@ -130,7 +139,10 @@ export function GlossaryText({ text }: { readonly text: string }) {
   );
 }
 
-/** A text in which a process has the hue of the picture, if that stands for the process and not for a term. */
+/**
+ * A text in which a process has the hue of the picture, if that stands for the process and not for
+ * a term.
+ */
 function withNamesInColor(text: string): ComponentChildren {
   const session = open.value?.session;
   if (session === undefined) return text;

@@ -161,7 +161,10 @@ export function EnvelopeActions({
 /** The minimum width of a picture that shows a message's actions next to its envelope. */
 const besideFrom = 420;
 
-/** Positions the actions of a message on the side towards the middle of the picture, where there is room. */
+/**
+ * Positions the actions of a message on the side towards the middle of the picture, where there is
+ * room.
+ */
 export function placeBeside(
   { x, y, width, height }: { x: number; y: number; width: number; height: number },
   picture: InFlightPicture,

@@ -8,7 +8,10 @@ import { inWordsOfLesson, isToJudge } from '../commands/lesson.ts';
 import { alarmsAt, lessonPlace, type OpenProtocol } from '../state/lab.ts';
 import { looksAt } from './words.tsx';
 
-/** The first mistake of a mutation in the branch. A lesson points it out only after the damage, so that it gives nothing away. */
+/**
+ * The first mistake of a mutation in the branch. A lesson points it out only after the damage, so
+ * that it gives nothing away.
+ */
 export function shownMistake({ session }: Pick<OpenProtocol, 'session'>): Mistake | undefined {
   const tip = tipOf(session);
   const { mutation, properties } = tip.model;
@@ -21,7 +24,10 @@ export function shownMistake({ session }: Pick<OpenProtocol, 'session'>): Mistak
   );
 }
 
-/** The {@link shownMistake} in the words of the picture, briefly with its first difference only. Empty if there is none. */
+/**
+ * The {@link shownMistake} in the words of the picture, briefly with its first difference only.
+ * Empty if there is none.
+ */
 export function mistakeCaption(shown: Pick<OpenProtocol, 'session'>, isBrief = false): string {
   const mistake = shownMistake(shown);
   if (mistake === undefined) return '';

@@ -183,7 +183,9 @@ function BudgetField({ shown: { settings }, budget }: BudgetFieldProps) {
 /** The number of rules that a long list offers first. */
 const firstRulesCount = 5;
 
-/** Removes a rule from the protocol, or puts it back. The rules that lessons are about come first. */
+/**
+ * Removes a rule from the protocol, or puts it back. The rules that lessons are about come first.
+ */
 export function MutationSelect({ shown: { settings, loaded } }: { readonly shown: OpenModel }) {
   const mutations = Object.entries(loaded.protocol.mutations);
   if (mutations.length === 0) return null;
@@ -217,7 +219,10 @@ export function MutationSelect({ shown: { settings, loaded } }: { readonly shown
   );
 }
 
-/** The effect of the chosen mutation. In a lesson, whose headline has no such choice, the choice is here. */
+/**
+ * The effect of the chosen mutation. In a lesson, whose headline has no such choice, the choice is
+ * here.
+ */
 function MutationChooser({ shown }: { readonly shown: OpenModel }) {
   const broken = shown.loaded.protocol.mutations[shown.settings.mutation ?? ''];
   return (

@@ -55,8 +55,8 @@ export function Pane({ id, title, keyName, children }: PaneProps) {
 }
 
 /**
- * Keeps the focus near the reader's last action. If the focused element disappears, the next one in its place
- * receives the focus, or else the title.
+ * Keeps the focus near the reader's last action. If the focused element disappears, the next one in
+ * its place receives the focus, or else the title.
  *
  * @param pane - The pane that is rendered again.
  */
@@ -96,9 +96,11 @@ interface Roving<List extends HTMLElement> {
 }
 
 /**
- * Makes a list a single tab stop: the up and down keys move between its buttons. Tab returns to the last one.
+ * Makes a list a single tab stop: the up and down keys move between its buttons. Tab returns to the
+ * last one.
  *
- * Source: W3C, "ARIA Authoring Practices Guide", "Managing Focus Within Components Using a Roving tabindex".
+ * Source: W3C, "ARIA Authoring Practices Guide", "Managing Focus Within Components Using a Roving
+ * tabindex".
  */
 export function useRoving<List extends HTMLElement>(): Roving<List> {
   const ref = useRef<List>(null);
@@ -137,7 +139,10 @@ function rovingStopsIn(list: HTMLElement | null): readonly HTMLElement[] {
   return [...(list?.querySelectorAll<HTMLElement>('button:enabled, summary') ?? [])];
 }
 
-/** Scrolls as little as is needed to show an element. In a frame it doesn't, because that would scroll the page around it. */
+/**
+ * Scrolls as little as is needed to show an element. In a frame it doesn't, because that would
+ * scroll the page around it.
+ */
 export function scrollToShow(element: Element | null): void {
   if (window.parent === window) element?.scrollIntoView({ block: 'nearest' });
 }
@@ -146,7 +151,10 @@ export function scrollToShow(element: Element | null): void {
 let told: readonly unknown[] = [];
 
 interface ReachedProps {
-  /** The style of the message: `wrong` for a wrong answer, and `sober` for a success that shows harm. */
+  /**
+   * The style of the message: `wrong` for a wrong answer, and `sober` for a success that shows
+   * harm.
+   */
   readonly tone?: '' | 'wrong' | 'sober';
   readonly children: ComponentChildren;
 }
@@ -157,7 +165,8 @@ export function GoalReached({ tone = '', children }: ReachedProps) {
   useLayoutEffect(() => {
     const session = open.value?.session;
     const now = [session?.nodes[session.tip], lessonPlace.value];
-    // Outside a lesson, don't scroll: the headline announces the goal, and the moves should stay in view.
+    // Outside a lesson, don't scroll: the headline announces the goal, and the moves should stay in
+    // view.
     if (lessonPlace.value !== undefined && now.some((one, index) => one !== told[index])) {
       scrollToShow(box.current);
     }

@@ -92,7 +92,9 @@ paneTable.set('scene', { name: 'Overview' });
 for (const [id, entry] of Object.entries(panes)) paneTable.set(id, entry);
 for (const id of ['branches', 'export']) paneTable.set(id, { tab: 'Steps' });
 
-/** The picture with its data and its sentence. Beside it are the tabs, and what the reader can do. */
+/**
+ * The picture with its data and its sentence. Beside it are the tabs, and what the reader can do.
+ */
 export function Panes({ shown }: ShownProps) {
   const names = tabs.filter((tab) => panesOf(shown, tab).length > 0);
   const isTableBeside = isWide.value && !isUnfolded.value && !hidden.value.has('network');
@@ -132,7 +134,10 @@ function hasData(shown: OpenProtocol): boolean {
   return !hidden.value.has('scene') && (hasLogs || hasPane(shown, 'scene'));
 }
 
-/** The processes with their messages or, if they have logical clocks, their events. Vectors start with the events. */
+/**
+ * The processes with their messages or, if they have logical clocks, their events. Vectors start
+ * with the events.
+ */
 function MainPicture({ shown }: ShownProps) {
   const place = lessonPlace.value;
   const looks = Object.values(shown.session.nodes[0]?.looks.processes ?? {});
@@ -161,7 +166,10 @@ function MainPicture({ shown }: ShownProps) {
   );
 }
 
-/** What the reader can do now: answer, cause a failure, or take a step. There is no list while time passes. */
+/**
+ * What the reader can do now: answer, cause a failure, or take a step. There is no list while time
+ * passes.
+ */
 export function YourMove({ shown }: ShownProps) {
   const place = lessonPlace.value;
   if (comparisonNow.value !== undefined) return <ComparisonPanels shown={shown} />;

@@ -35,8 +35,9 @@ interface Left {
 const shortest = 24;
 
 /**
- * Partitions the network by dragging: processes away from the others, or a line between them. Touch can only drag
- * processes, because it scrolls elsewhere. Outside lessons, a wall that the model doesn't allow changes the model.
+ * Partitions the network by dragging: processes away from the others, or a line between them. Touch
+ * can only drag processes, because it scrolls elsewhere. Outside lessons, a wall that the model
+ * doesn't allow changes the model.
  *
  * @returns undefined if there can be no partition.
  */
@@ -77,7 +78,8 @@ export function usePartitionDrag(shown: OpenProtocol, picture: InFlightPicture) 
           : { kind: 'pull', ids: [id], from, to: from };
       setDrag({ stroke: begun, node: node.id });
     },
-    // Some browsers scroll unless this event is canceled. Canceling the start of a touch would prevent its click.
+    // Some browsers scroll unless this event is canceled. Canceling the start of a touch would
+    // prevent its click.
     touch: (event: TouchEvent) => {
       if (event.target instanceof Element && event.target.closest('.process') !== null)
         event.preventDefault();
@@ -128,7 +130,10 @@ function saysOf(drawn: DragResult, added: Sides | undefined): string {
   return `Release to partition the network: ${texts.join(', or ')}.`;
 }
 
-/** Whether an event's target is a message or one of its actions. A press there acts on the message, and starts no drag. */
+/**
+ * Whether an event's target is a message or one of its actions. A press there acts on the message,
+ * and starts no drag.
+ */
 function isOfMessage(target: EventTarget | null): boolean {
   return target instanceof Element && target.closest('.envelope, .envelope-actions') !== null;
 }

@@ -5,8 +5,8 @@ import { pngOf, downloadFile } from '../commands/export.ts';
 import { notices, problemOf, shownTheme } from '../state/page.ts';
 
 /**
- * Updates a picture in place. Unchanged parts keep their elements, and so their focus and motions. A process takes on its new
- * look, so that its fill and its bar change smoothly.
+ * Updates a picture in place. Unchanged parts keep their elements, and so their focus and motions.
+ * A process takes on its new look, so that its fill and its bar change smoothly.
  */
 export function PictureView({ picture }: { readonly picture: SvgElement }) {
   return useMemo(() => {
@@ -42,11 +42,16 @@ export function svgMarkup(children: readonly SvgChild[]) {
   return { dangerouslySetInnerHTML: { __html: children.map(svgLine).join('') } };
 }
 
-/** Renders a picture for the available space. Scaling it down would make it hard to read and to click. */
+/**
+ * Renders a picture for the available space. Scaling it down would make it hard to read and to
+ * click.
+ */
 export function FittedPicture({
   children,
 }: {
-  /** Renders the picture for a width and, if the style sheet gives `.room` one, a height in pixels. */
+  /**
+   * Renders the picture for a width and, if the style sheet gives `.room` one, a height in pixels.
+   */
   readonly children: (width: number, height: number) => ComponentChildren;
 }) {
   const room = useRef<HTMLDivElement>(null);
@@ -121,7 +126,10 @@ export function scrollTo(holder: Element, part: Element, margin = 0): void {
   }
 }
 
-/** The number of the node, event or step of a picture that an element belongs to. Undefined if there is none. */
+/**
+ * The number of the node, event or step of a picture that an element belongs to. Undefined if there
+ * is none.
+ */
 export function drawnNumberAt(target: EventTarget | null, kind: 'node' | 'event' | 'step') {
   const drawn = target instanceof Element ? target.closest<SVGElement>(`[data-${kind}]`) : null;
   return drawn === null ? undefined : Number(drawn.dataset[kind]);

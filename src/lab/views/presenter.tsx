@@ -25,7 +25,10 @@ import { StageView, ViolationText } from './stage.tsx';
 import { PlayButton, SpeedChooser } from './timeline.tsx';
 import { withCode } from './words.tsx';
 
-/** Only the picture and the current step, in large type, for an audience or as a figure on another page. */
+/**
+ * Only the picture and the current step, in large type, for an audience or as a figure on another
+ * page.
+ */
 export function Presenter({ shown }: { readonly shown: OpenProtocol }) {
   const isLive = useMemo(
     () => isFigure && lessonPlace.value === undefined && isAtLastStep.value,
@@ -92,7 +95,10 @@ function Picture({ shown }: { readonly shown: OpenProtocol }) {
   return isWatched ? <StageView shown={shown} /> : <ActingStage shown={shown} />;
 }
 
-/** What a lesson shows beside the picture: the choices or actions of its task, and the protocol's own overview. */
+/**
+ * What a lesson shows beside the picture: the choices or actions of its task, and the protocol's
+ * own overview.
+ */
 function Beside({ shown }: { readonly shown: OpenProtocol }) {
   const place = lessonPlace.value;
   // A figure has room only for the picture and its sentence.
@@ -113,7 +119,10 @@ function Beside({ shown }: { readonly shown: OpenProtocol }) {
   );
 }
 
-/** The controls for those without a keyboard. They are visible in figures, and while the mouse is on them. */
+/**
+ * The controls for those without a keyboard. They are visible in figures, and while the mouse is on
+ * them.
+ */
 function PresenterControls({ depth, end }: { readonly depth: number; readonly end: number }) {
   const story = storyNow.value;
   const isStory = story !== undefined;

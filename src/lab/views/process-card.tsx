@@ -19,7 +19,10 @@ interface ProcessCardProps {
   readonly id: string;
 }
 
-/** What a reader can do to a process: send it a request, let a timer run out, crash, freeze, restart or cut it off. */
+/**
+ * What a reader can do to a process: send it a request, let a timer run out, crash, freeze, restart
+ * or cut it off.
+ */
 export function ProcessCard({ shown, picture, id }: ProcessCardProps) {
   useLayoutEffect(() => {
     if (isFigure) crashOrRestart(id);
@@ -68,7 +71,10 @@ export function ProcessCard({ shown, picture, id }: ProcessCardProps) {
   );
 }
 
-/** Explains why a process can't restart. A model with restarts may exist but lack a step of the run, for example because its messages keep their order. */
+/**
+ * Explains why a process can't restart. A model with restarts may exist but lack a step of the run,
+ * for example because its messages keep their order.
+ */
 function NoRestart({ shown, id }: Omit<ProcessCardProps, 'picture'>) {
   const recovering = lessonPlace.value === undefined ? recoverySettings(shown, id) : undefined;
   if (recovering === undefined) return <p class="quiet">It can't restart in this model.</p>;
@@ -102,7 +108,10 @@ const verbs: Partial<Record<string, string>> = {
   string
 >;
 
-/** What an action does to a process, in a few words. Undefined if the action doesn't belong on the process's card. */
+/**
+ * What an action does to a process, in a few words. Undefined if the action doesn't belong on the
+ * process's card.
+ */
 function verbOf(action: Action, id: string): string | undefined {
   if (action.kind === 'tick' && Object.keys(action.drift ?? {}).join() === id) {
     return action.drift?.[id] === 1 ? 'Clock runs fast' : 'Clock runs slow';

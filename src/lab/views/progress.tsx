@@ -83,7 +83,10 @@ async function load(file: File, lessons: readonly string[]): Promise<void> {
   }
 }
 
-/** Asks before merging a file with another student's name, because merged answers can't be separated again. */
+/**
+ * Asks before merging a file with another student's name, because merged answers can't be separated
+ * again.
+ */
 function confirmOtherName(loaded: SavedProgress): boolean {
   const own = progress.value.name.trim();
   const other = loaded.name.trim();

@@ -25,7 +25,10 @@ export function setsAt(place: LessonPlace): Sets {
   return JSON.parse(tabValue(`sets ${stageKey(place)}`) ?? '[[],[]]') as Sets;
 }
 
-/** Arranges the sets of a stage. A solution goes into the homework, and unfinished sets survive a reload. */
+/**
+ * Arranges the sets of a stage. A solution goes into the homework, and unfinished sets survive a
+ * reload.
+ */
 export function arrangeSets(place: LessonPlace, stage: SetsStage, sets: Sets): void {
   const isSolution = stage.goal(...sets);
   keepInTab(`sets ${stageKey(place)}`, JSON.stringify(isSolution ? [[], []] : sets));
@@ -38,7 +41,10 @@ interface SetsPictureProps {
   readonly stage: SetsStage;
 }
 
-/** Two sets whose members the reader arranges, by clicking on them or with the checkboxes below them. */
+/**
+ * Two sets whose members the reader arranges, by clicking on them or with the checkboxes below
+ * them.
+ */
 export function SetsPicture({ place, stage }: SetsPictureProps) {
   const sets = setsAt(place);
   const put = (member: string, isIn: readonly boolean[]) => {

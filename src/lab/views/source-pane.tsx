@@ -22,7 +22,10 @@ export function SourcePane({ shown }: { readonly shown: OpenProtocol }) {
 /** The id of the selected chart; by default the first one. */
 const chosen = signal('');
 
-/** The source file of a chart. The last transition is highlighted, and pointing at a line highlights its transition. */
+/**
+ * The source file of a chart. The last transition is highlighted, and pointing at a line highlights
+ * its transition.
+ */
 function SourceText({ shown }: { readonly shown: OpenProtocol }) {
   const spec = shown.entry.name;
   useEffect(() => {

@@ -19,12 +19,16 @@ import { refutation, stageNow, storyNow } from '../commands/lesson.ts';
 import { lessonPlace, type OpenProtocol } from '../state/lab.ts';
 import { FittedPicture, drawnNumberAt } from './picture.tsx';
 
-/** The main picture of a lesson about clocks. The learner picks an event, and sees its past and its future. */
+/**
+ * The main picture of a lesson about clocks. The learner picks an event, and sees its past and its
+ * future.
+ */
 export function ClockDiagram({ shown }: { readonly shown: OpenProtocol }) {
   const place = lessonPlace.value;
   const stage = stageNow.value;
   const part = storyParts(stage)[(storyNow.value?.told ?? 0) - 1];
-  // Each stage, each part of a story and each refutation resets the picked event. A refutation picks its last event.
+  // Each stage, each part of a story and each refutation resets the picked event. A refutation
+  // picks its last event.
   const at = refutation.value ?? part ?? stage;
   const [chosen, choose] = useState({ at, step: 0 });
   const given = refutation.value === undefined ? (part?.picks ?? stage?.picks) : undefined;
@@ -51,7 +55,10 @@ export function ClockDiagram({ shown }: { readonly shown: OpenProtocol }) {
   );
 }
 
-/** The reader's own run, with the clock of each event. It compares the last two events that the reader has chosen. */
+/**
+ * The reader's own run, with the clock of each event. It compares the last two events that the
+ * reader has chosen.
+ */
 export function EventDiagram({ shown }: { readonly shown: OpenProtocol }) {
   const node = selectedNode(shown.session);
   const [chosen, choose] = useState<readonly Step[]>([]);
@@ -93,7 +100,8 @@ function ClockPlate({ run, steps, pick, point }: ClockPlateProps) {
     if (from < 0 || by === undefined) return;
     event.preventDefault();
     const { step } = run.events[from + by] ?? run.events[from] ?? {};
-    // Outside a lesson, arrow keys only move the focus, so that you can pass other events on the way to the one to compare.
+    // Outside a lesson, arrow keys only move the focus, so that you can pass other events on the
+    // way to the one to compare.
     if (by === 0 || lessonPlace.value !== undefined) pick(step);
     (event.currentTarget as Element).querySelector<SVGElement>(`[data-event="${step}"]`)?.focus();
   };
@@ -124,7 +132,10 @@ const moves: Readonly<Record<string, number>> = {
   ' ': 0,
 };
 
-/** Converts an SVG element to a Preact node. Preact updates these in place, so an event keeps the focus when its shape changes. */
+/**
+ * Converts an SVG element to a Preact node. Preact updates these in place, so an event keeps the
+ * focus when its shape changes.
+ */
 function nodeOf(child: SvgChild): ComponentChild {
   if (typeof child === 'string') return child;
   return h(child.name, child.attributes, ...child.children.map(nodeOf));

@@ -15,7 +15,9 @@ interface LaneHeadsProps {
   readonly node: Step;
 }
 
-/** The names of the lanes, in the hues of their processes. A click on one offers to move or hide it. */
+/**
+ * The names of the lanes, in the hues of their processes. A click on one offers to move or hide it.
+ */
 export function LaneHeads({ ids, lanes: { shown, hidden }, diagram, node }: LaneHeadsProps) {
   const [chosen, choose] = useState('');
   const things = drawingOf(node, looksAt(node)).things.filter(({ id }) => ids.includes(id));

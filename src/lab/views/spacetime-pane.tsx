@@ -104,7 +104,10 @@ function Diagram({ shown, width }: { readonly shown: OpenProtocol; readonly widt
   );
 }
 
-/** Highlights a step, and fades those that are concurrent with it, without rendering the diagram again. */
+/**
+ * Highlights a step, and fades those that are concurrent with it, without rendering the diagram
+ * again.
+ */
 function markCauses(holder: Element | null, step: number, causes: Causes | undefined): void {
   const related = new Set([...(causes?.past ?? []), ...(causes?.future ?? [])]);
   for (const drawn of holder?.querySelectorAll<SVGElement>('[data-step]') ?? []) {
@@ -138,7 +141,10 @@ function numbersText(numbers: readonly number[]): string {
   return firsts.map((from, at) => (from === lasts[at] ? from : `${from}-${lasts[at]}`)).join(', ');
 }
 
-/** Swaps the selected step with the one before it. If that is not possible, the maximized pane says why. */
+/**
+ * Swaps the selected step with the one before it. If that is not possible, the maximized pane says
+ * why.
+ */
 function SwapButton({ shown, step }: { readonly shown: OpenProtocol; readonly step: number }) {
   const { session } = shown;
   const swap = useMemo(() => (step < 2 ? undefined : swapped(session, step)), [session, step]);

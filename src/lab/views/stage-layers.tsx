@@ -22,7 +22,10 @@ interface LayerProps {
   readonly picture: InFlightPicture;
 }
 
-/** What moves while time passes between two steps: rings and bars run down, and heartbeats travel or bounce. */
+/**
+ * What moves while time passes between two steps: rings and bars run down, and heartbeats travel or
+ * bounce.
+ */
 export function PassingLayer({ picture }: LayerProps) {
   const layer = useRef<SVGSVGElement>(null);
   const { timers, repeats = [] } = countdowns.value ?? {};
@@ -64,7 +67,10 @@ interface HeartbeatProps extends MessageProps {
   readonly surface: Surface;
 }
 
-/** A message that is sent again and changes no state. Its label stays beside the middle of its way, if there is room. */
+/**
+ * A message that is sent again and changes no state. Its label stays beside the middle of its way,
+ * if there is room.
+ */
 function Heartbeat({ picture, message, left, surface }: HeartbeatProps) {
   const way = wayOf(picture, message);
   if (way === undefined) return null;
@@ -86,7 +92,10 @@ function Heartbeat({ picture, message, left, surface }: HeartbeatProps) {
   );
 }
 
-/** A repeated message whose route is blocked. It is drawn only once, so that its animation continues while the picture changes. */
+/**
+ * A repeated message whose route is blocked. It is drawn only once, so that its animation continues
+ * while the picture changes.
+ */
 function Bounce({ picture, message }: MessageProps) {
   const drawn = useRef<readonly SvgElement[]>(undefined);
   const way = wayOf(picture, message);

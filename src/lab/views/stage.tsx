@@ -45,7 +45,10 @@ interface StageProps {
   readonly flying?: readonly EnvelopeInFlight[] | undefined;
 }
 
-/** The processes and their messages. It plays each step: the cause travels, the state changes, new messages leave. */
+/**
+ * The processes and their messages. It plays each step: the cause travels, the state changes, new
+ * messages leave.
+ */
 export function StageView({ shown, flying }: StageProps) {
   return (
     <FittedPicture>
@@ -164,7 +167,10 @@ function useDrawing({ shown, flying, room }: DrawnProps) {
   ]);
 }
 
-/** Where the logs are: in a grid if it fits, unless a lesson doesn't ask for it. The live cluster of a front page has none. */
+/**
+ * Where the logs are: in a grid if it fits, unless a lesson doesn't ask for it. The live cluster of
+ * a front page has none.
+ */
 function logsPlace(isOperable: boolean, { width }: DrawingArea): InFlightDetails['logs'] {
   if (isFigure && isOperable) return 'elsewhere';
   const place = lessonPlace.value;
@@ -264,7 +270,8 @@ function useEnvelopes(flying: readonly EnvelopeInFlight[], picture: InFlightPict
   ) => {
     const action = flying[index]?.actions.find(isWanted);
     if (action === undefined) return false;
-    // While time passes, don't move the focus to the next message, because pointing at a message pauses time.
+    // While time passes, don't move the focus to the next message, because pointing at a message
+    // pauses time.
     if (playing.value === 'time') point(undefined);
     else if (holder.current?.contains(document.activeElement) === true) focused.current = index;
     takeAction(action.choice);

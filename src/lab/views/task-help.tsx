@@ -17,9 +17,11 @@ import { arrangeSets } from './sets-picture.tsx';
 const presses = signal({ at: '', count: 0 });
 
 /**
- * The help with an unsolved task. The Hint button shows the author's hints one at a time, and then the checker's next move. The author's hints are skipped once the goal is out of reach.
+ * The help with an unsolved task. The Hint button shows the author's hints one at a time, and then
+ * the checker's next move. The author's hints are skipped once the goal is out of reach.
  *
- * @param goal - What to achieve, if the page's headline doesn't say it. It stays in view with the buttons.
+ * @param goal - What to achieve, if the page's headline doesn't say it. It stays in view with the
+ *   buttons.
  */
 export function TaskHelp({ goal }: { readonly goal?: string }) {
   const place = currentPlace.value;
@@ -98,7 +100,9 @@ function setsHint({ names, solution }: SetsStage, count: number): string | undef
   return count === 0 ? undefined : `${sets.join('; ')}. Press Hint again to choose them.`;
 }
 
-/** Says that the goal is out of reach, names the move that decided it, and offers to take it back. */
+/**
+ * Says that the goal is out of reach, names the move that decided it, and offers to take it back.
+ */
 export function HopelessNotice() {
   const box = useRef<HTMLDivElement>(null);
   const { step, isDeciding, isInBounds } = hopelessMove.value ?? {};

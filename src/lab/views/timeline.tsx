@@ -76,10 +76,16 @@ export function PlayButton() {
   );
 }
 
-/** Only this many last steps of a run get marks, because the mark of each step depends on all steps before it. */
+/**
+ * Only this many last steps of a run get marks, because the mark of each step depends on all steps
+ * before it.
+ */
 const markedMax = 80;
 
-/** The width of an icon, the least space between two names, and how far a name may go beyond the rail, in pixels. */
+/**
+ * The width of an icon, the least space between two names, and how far a name may go beyond the
+ * rail, in pixels.
+ */
 const iconWidth = 22;
 const nameGap = 14;
 const overhang = 8;
@@ -92,7 +98,10 @@ function nameWidth({ text, isBad }: TimelineMark): number {
   return ruler.measureText(text).width;
 }
 
-/** The marks on the timeline. They aren't controls, because the slider's keys reach every step. A mark without room for its name keeps its icon. */
+/**
+ * The marks on the timeline. They aren't controls, because the slider's keys reach every step. A
+ * mark without room for its name keeps its icon.
+ */
 function Marks({ shown: { session }, width }: { shown: OpenProtocol; width: number }) {
   const place = lessonPlace.value;
   const isSecret = isToJudge.value;
@@ -134,7 +143,10 @@ function Marks({ shown: { session }, width }: { shown: OpenProtocol; width: numb
   );
 }
 
-/** How far each name is from the middle of its mark, in pixels. The more important get room first, and some get none. */
+/**
+ * How far each name is from the middle of its mark, in pixels. The more important get room first,
+ * and some get none.
+ */
 function nameShifts(
   marks: readonly TimelineMark[],
   placeOf: (mark: TimelineMark) => number,

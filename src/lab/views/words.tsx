@@ -5,7 +5,10 @@ import type { StateLooks, Step } from '../../traces/simulation/step.ts';
 import { inWordsOfLesson } from '../commands/lesson.ts';
 import { lessonPlace } from '../state/lab.ts';
 
-/** How the processes look in the picture after a step. Every pane takes its names and hues from here. */
+/**
+ * How the processes look in the picture after a step. Every pane takes its names and hues from
+ * here.
+ */
 export function looksAt(step: Step): StateLooks {
   return looksInLesson(lessonPlace.peek()?.lesson, step, lessonPlace.peek()?.stage);
 }

@@ -19,7 +19,10 @@ import { areActionsListed, isNarrow, isSimple } from '../state/layout.ts';
 import { amountText } from '../state/what-goes-wrong.ts';
 import { Icon } from './header.tsx';
 
-/** The four buttons that act on a running system. The last one partitions the network if there is nothing to repair. A click in the picture does the same to any other process. */
+/**
+ * The four buttons that act on a running system. The last one partitions the network if there is
+ * nothing to repair. A click in the picture does the same to any other process.
+ */
 export function MoveButtons({ shown }: { readonly shown: OpenProtocol }) {
   const node = selectedNode(shown.session);
   const enabled = movesHere.value;
@@ -99,7 +102,10 @@ function isAt(action: Action | undefined, id: string | undefined): boolean {
   return action !== undefined && 'process' in action && action.process === id;
 }
 
-/** The running process whose failure matters most: a leader or the holder of a lock, else the first one. */
+/**
+ * The running process whose failure matters most: a leader or the holder of a lock, else the first
+ * one.
+ */
 function mainProcess({ state, looks }: Step): string | undefined {
   const running = state.processes.filter(({ alive, paused }) => alive && paused !== true);
   const isInCharge = ({ id }: { readonly id: string }) =>

@@ -3,8 +3,9 @@ import { freezeCollection } from './freezing.ts';
 import { isCollection, isDate, isPlain, membersOf, type Collection } from './object-kinds.ts';
 
 /**
- * Copies a value: new arrays and records at every level, frozen, with their keys in the same order. An object that
- * occurs twice does so in the copy, too. Values that are not plain data are not copied.
+ * Copies a value: new arrays and records at every level, frozen, with their keys in the same order.
+ * An object that occurs twice does so in the copy, too. Values that are not plain data are not
+ * copied.
  *
  * @param copies - What to use in place of some objects. It gets the new copies.
  */
@@ -28,8 +29,8 @@ export function flatCopy(value: unknown): object | undefined {
 }
 
 /**
- * Copies plain data as a network or a disk returns it. Both carry text, so no two parts of the copy are the same
- * object. Otherwise like {@link frozenCopy}.
+ * Copies plain data as a network or a disk returns it. Both carry text, so no two parts of the copy
+ * are the same object. Otherwise like {@link frozenCopy}.
  *
  * @param value - Must have a canonical text.
  */
@@ -56,7 +57,8 @@ function copyOf(value: unknown, copies?: Copies): unknown {
 }
 
 /**
- * A frozen copy of an array, a record or a collection with changed parts, or the value itself if `change` returns each part as it is.
+ * A frozen copy of an array, a record or a collection with changed parts, or the value itself if
+ * `change` returns each part as it is.
  *
  * @param copies - The copies so far. With them, an object that occurs twice is copied only once.
  */
@@ -67,7 +69,8 @@ export function withParts(
 ): unknown {
   const known = copies?.get(value);
   if (known !== undefined) return known;
-  // This entry ends the recursion for an object that contains itself. Such an object is rejected later.
+  // This entry ends the recursion for an object that contains itself. Such an object is rejected
+  // later.
   copies?.set(value, value);
   if (isCollection(value)) {
     const isSame = membersOf(value).every((part) => Object.is(change(part, ''), part));

@@ -31,7 +31,8 @@ export const leftWritable = new WeakSet<object>();
 /**
  * Freezes a value that `requireJson` accepts, without writing its text.
  *
- * @returns False if `requireJson` has to decide, because the value has a mistake or is nested very deeply.
+ * @returns False if `requireJson` has to decide, because the value has a mistake or is nested very
+ *   deeply.
  */
 export function freezeIfJson(value: unknown, depthMax = 32): boolean {
   if (typeof value === 'number') return Number.isFinite(value) && !Object.is(value, -0);
@@ -47,7 +48,9 @@ export function freezeIfJson(value: unknown, depthMax = 32): boolean {
   return true;
 }
 
-/** Freezes a Map, a Set or a Date. `Object.freeze` alone doesn't keep its methods from changing it. */
+/**
+ * Freezes a Map, a Set or a Date. `Object.freeze` alone doesn't keep its methods from changing it.
+ */
 export function freezeCollection<Value extends Collection>(value: Value): Value {
   if (Object.isFrozen(value) || leftWritable.has(value)) return value;
   for (const [name, refusal] of refusalsFor(Object.getPrototypeOf(value) as object)) {
@@ -65,8 +68,8 @@ function contentOf(collection: Collection): readonly unknown[] {
 }
 
 /**
- * Whether a frozen collection in a field of a record has changed since it was frozen or last asked about. Nothing can prevent
- * `Map.prototype.set.call(map, key, value)`.
+ * Whether a frozen collection in a field of a record has changed since it was frozen or last asked
+ * about. Nothing can prevent `Map.prototype.set.call(map, key, value)`.
  *
  * Cost: a look at the members of these collections. None if no collection was ever frozen.
  */
@@ -102,7 +105,10 @@ function collectionsInFrozen(object: object): readonly Collection[] {
   return found;
 }
 
-/** Whether {@link freezeCollection} has replaced the methods of a collection. It can't if the author has frozen it. */
+/**
+ * Whether {@link freezeCollection} has replaced the methods of a collection. It can't if the author
+ * has frozen it.
+ */
 export function isProtected(value: Collection): boolean {
   return Object.hasOwn(value, isDate(value) ? 'setTime' : 'clear');
 }

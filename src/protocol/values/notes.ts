@@ -3,17 +3,23 @@ import { deepFreeze } from './freezing.ts';
 import { isCollection, isPlain, membersOf, objectsIn } from './object-kinds.ts';
 import { isObject } from '../records.ts';
 
-/** Cached facts about an array, a record, a Set, a Map or a Date, so that it is traversed only once. */
+/**
+ * Cached facts about an array, a record, a Set, a Map or a Date, so that it is traversed only once.
+ */
 export class ValueNote {
   readonly object: object;
-  /** The id of the table in which `number` is valid. 0 if the object, or one inside it, can still change. */
+  /**
+   * The id of the table in which `number` is valid. 0 if the object, or one inside it, can still
+   * change.
+   */
   table = 0;
   number = 0;
   /** The notes of the objects directly inside it, in order. */
   parts: readonly ValueNote[] = noParts;
   /**
-   * Whether the object lives outside the states of charts, such as `const none = []` in a module. A chart that keeps it in
-   * its context can recognize it later, and distinguish it from an equal object.
+   * Whether the object lives outside the states of charts, such as `const none = []` in a module. A
+   * chart that keeps it in its context can recognize it later, and distinguish it from an equal
+   * object.
    */
   isConstant = false;
   /** When a traversal last visited the object, as a value of {@link visits}. */
@@ -27,7 +33,10 @@ export class ValueNote {
 /** The parts of an object that contains no others. */
 export const noParts: readonly ValueNote[] = [];
 
-/** Counts the visits of all traversals. An object has been visited in the current traversal if its `visit` is greater than the count at the start. */
+/**
+ * Counts the visits of all traversals. An object has been visited in the current traversal if its
+ * `visit` is greater than the count at the start.
+ */
 export const visits = { count: 0 };
 
 /** Lets a subclass add a private field to an object that it didn't make. */
@@ -37,7 +46,10 @@ class Given {
   }
 }
 
-/** Keeps a note in a private field, which no other code can see or copy. Millions of entries in a WeakMap are much slower. */
+/**
+ * Keeps a note in a private field, which no other code can see or copy. Millions of entries in a
+ * WeakMap are much slower.
+ */
 class Noted extends Given {
   readonly #note: ValueNote;
 
@@ -51,7 +63,10 @@ class Noted extends Given {
   }
 }
 
-/** The notes that can't be stored on their objects: those of constants, and of objects that were frozen before they got a note. */
+/**
+ * The notes that can't be stored on their objects: those of constants, and of objects that were
+ * frozen before they got a note.
+ */
 const detached = new WeakMap<object, ValueNote>();
 
 /** The note of an object, if it has one. */
@@ -81,7 +96,9 @@ export function isConstant(object: object): boolean {
   return noteOf(object)?.isConstant === true;
 }
 
-/** Whether a field of an event has an object that is neither in a state, nor known to be a constant. */
+/**
+ * Whether a field of an event has an object that is neither in a state, nor known to be a constant.
+ */
 export function hasUnknownField(event: object): boolean {
   for (const key in event) {
     const field: unknown = event[key as keyof typeof event];
@@ -118,8 +135,9 @@ export function constantsText(event: object): string {
 }
 
 /**
- * Finds objects that live outside the states of charts, by comparing two computations of one step. Each computation
- * creates new objects, so an object in both results either was there before the step or lives outside.
+ * Finds objects that live outside the states of charts, by comparing two computations of one step.
+ * Each computation creates new objects, so an object in both results either was there before the
+ * step or lives outside.
  *
  * @param before - The values that the step could read.
  * @param one - The values after the step. They have the same form as `other`.
@@ -138,7 +156,10 @@ export function noteConstants(
   return found;
 }
 
-/** Finds the outermost objects that two lists have in the same places, unless they have been visited now or are constants. */
+/**
+ * Finds the outermost objects that two lists have in the same places, unless they have been visited
+ * now or are constants.
+ */
 function addCommon(
   lefts: readonly unknown[],
   rights: readonly unknown[],

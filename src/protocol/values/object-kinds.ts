@@ -21,12 +21,18 @@ export function isCollection(value: object): value is Collection {
   return isDate(value) && Object.getPrototypeOf(prototype) === Object.prototype;
 }
 
-/** Whether a value is a Date. Core modules can't name the class, because they must not read the clock. */
+/**
+ * Whether a value is a Date. Core modules can't name the class, because they must not read the
+ * clock.
+ */
 export function isDate(value: object): value is Date {
   return 'getTime' in value && Object.prototype.toString.call(value) === '[object Date]';
 }
 
-/** The parts of an object, in order: what an array, a record or a Set contains, and the keys and values of a Map. */
+/**
+ * The parts of an object, in order: what an array, a record or a Set contains, and the keys and
+ * values of a Map.
+ */
 export function membersOf(object: object): readonly unknown[] {
   if (object instanceof Map) {
     const members: unknown[] = [];
@@ -46,8 +52,8 @@ export function objectsIn(value: unknown, found = new Set<object>()): ReadonlySe
 }
 
 /**
- * Whether a value is an object of a class, or a list with holes or other keys. Actors are none: a program starts those
- * itself.
+ * Whether a value is an object of a class, or a list with holes or other keys. Actors are none: a
+ * program starts those itself.
  */
 export function isInstance(value: object): boolean {
   if (Array.isArray(value)) return Reflect.ownKeys(value).length !== value.length + 1;
@@ -55,7 +61,8 @@ export function isInstance(value: object): boolean {
 }
 
 /**
- * Whether a record has symbols as keys, or keys that aren't enumerable. `Reflect.ownKeys` takes twice as long.
+ * Whether a record has symbols as keys, or keys that aren't enumerable. `Reflect.ownKeys` takes
+ * twice as long.
  *
  * @param keys - Its enumerable keys.
  */

@@ -2,8 +2,8 @@ import { Kind } from './tuples.ts';
 import type { ValueTable } from './value-table.ts';
 
 /**
- * Makes frozen objects from numbers, for code that only reads data. Values with the same number are one object, so a
- * context costs only the objects that the recent ones didn't have.
+ * Makes frozen objects from numbers, for code that only reads data. Values with the same number are
+ * one object, so a context costs only the objects that the recent ones didn't have.
  */
 export class SharedValues {
   readonly #table: ValueTable;
@@ -20,10 +20,14 @@ export class SharedValues {
     return value;
   };
 
-  /** Forgets all objects if there are more than a limit, and returns whether it has. Later ones differ from them for `===`. */
+  /**
+   * Forgets all objects if there are more than a limit, and returns whether it has. Later ones
+   * differ from them for `===`.
+   */
   trim(objectsMax: number): boolean {
     if (this.#objects.size <= objectsMax) return false;
-    // Replace the Map instead of clearing it. A Map in the old generation would keep new objects alive until the next full garbage collection.
+    // Replace the Map instead of clearing it. A Map in the old generation would keep new objects
+    // alive until the next full garbage collection.
     this.#objects = new Map();
     return true;
   }

@@ -6,16 +6,20 @@ const listedMax = 24;
 /** The number of objects that {@link Sharing.rebuild} keeps for the next states. */
 const recentCount = 2 ** 8;
 
-/** Makes the object that has a number in the value table, given a function that makes each of its parts. */
+/**
+ * Makes the object that has a number in the value table, given a function that makes each of its
+ * parts.
+ */
 type Build = (number: number, valueOf: (part: number) => unknown) => unknown;
 
 /**
- * Describes which objects in some values are the same, and which are constants. Numbers alone leave that out, but a chart
- * can see it with `===`, `includes` and `indexOf`.
+ * Describes which objects in some values are the same, and which are constants. Numbers alone leave
+ * that out, but a chart can see it with `===`, `includes` and `indexOf`.
  *
- * The objects are met depth first, and each visit has a *place*, counted from 0. An object that is a constant or has been met
- * before is described by two integers: its place, and the place of its first visit or the complement of the constant's
- * index. What is inside it is skipped. Most forms have no such pairs.
+ * The objects are met depth first, and each visit has a *place*, counted from 0. An object that is
+ * a constant or has been met before is described by two integers: its place, and the place of its
+ * first visit or the complement of the constant's index. What is inside it is skipped. Most forms
+ * have no such pairs.
  */
 export class Sharing {
   /** For each index that {@link meetNew} has given, what the caller has stored. At first, 0. */
@@ -27,15 +31,24 @@ export class Sharing {
   /** The count of all visits when the present traversal began. */
   #start = 0;
   #pairs: number[] = [];
-  /** The objects without notes in the present traversal, and their places. While a form is rebuilt, all its objects. */
+  /**
+   * The objects without notes in the present traversal, and their places. While a form is rebuilt,
+   * all its objects.
+   */
   #objects: unknown[] = [];
   readonly #places: number[] = [];
   #indices: Map<unknown, number> | undefined;
-  /** The form that {@link rebuild} is working on, if it has shared objects or constants. `#pair` is the index of its next pair, and `#pairPlace` the place that this pair describes. */
+  /**
+   * The form that {@link rebuild} is working on, if it has shared objects or constants. `#pair` is
+   * the index of its next pair, and `#pairPlace` the place that this pair describes.
+   */
   #form: number | undefined;
   #pair = 0;
   #pairPlace = -1;
-  /** Some objects that were rebuilt, by a hash of their numbers. No object occurs twice in any of them. */
+  /**
+   * Some objects that were rebuilt, by a hash of their numbers. No object occurs twice in any of
+   * them.
+   */
   readonly #recent = new Array<ValueNote | undefined>(recentCount).fill(undefined);
   readonly #recentNumbers = new Int32Array(recentCount);
 
@@ -65,7 +78,10 @@ export class Sharing {
     for (let at = 0; at < parts.length; at += 1) this.meetNoted(parts[at]!);
   }
 
-  /** Visits an object without a note, and returns its index in {@link numbers}. If it is new, its parts must be visited next. */
+  /**
+   * Visits an object without a note, and returns its index in {@link numbers}. If it is new, its
+   * parts must be visited next.
+   */
   meetNew(object: object): number {
     const place = visits.count++ - this.#start;
     const objects = this.#objects;
@@ -84,7 +100,10 @@ export class Sharing {
     return index;
   }
 
-  /** Ends the traversal of a list of values, and returns their form: a number for their data and for which objects are identical. */
+  /**
+   * Ends the traversal of a list of values, and returns their form: a number for their data and for
+   * which objects are identical.
+   */
   formOf(list: number): number {
     if (this.#pairs.length === 0) return list;
     const tuples = this.#tuples;
@@ -103,7 +122,10 @@ export class Sharing {
     return false;
   }
 
-  /** Makes the values that a form describes. Consecutive states have mostly equal parts, so recently built objects are reused. */
+  /**
+   * Makes the values that a form describes. Consecutive states have mostly equal parts, so recently
+   * built objects are reused.
+   */
   rebuild(form: number, list: number): readonly unknown[] {
     this.#form = form === list ? undefined : form;
     this.#start = visits.count += 1;
@@ -139,7 +161,10 @@ export class Sharing {
     return (objects[place] = note.object);
   };
 
-  /** Reuses a cached object and its parts for the next places. Returns false if one of them is already in use, or if the form needs another object there. */
+  /**
+   * Reuses a cached object and its parts for the next places. Returns false if one of them is
+   * already in use, or if the form needs another object there.
+   */
   #takes(note: ValueNote): boolean {
     const objects = this.#objects;
     if (note.visit === this.#start || note.isConstant || objects.length === this.#pairPlace)

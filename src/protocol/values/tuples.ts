@@ -1,7 +1,10 @@
 /** What a tuple stands for. */
 export const Kind = {
   list: 0,
-  /** A record. Its first part is the tuple of its {@link Kind.keys}, and the others are its fields in that order. */
+  /**
+   * A record. Its first part is the tuple of its {@link Kind.keys}, and the others are its fields
+   * in that order.
+   */
   record: 1,
   /** A record without a prototype. */
   bareRecord: 2,
@@ -13,11 +16,20 @@ export const Kind = {
   date: 6,
   /** A value that isn't plain data. Its only part is a text that describes it. */
   opaque: 7,
-  /** A list with its shared objects. Its first part is the list, and the others say which objects in it are identical: see `ValueTable.formOf`. */
+  /**
+   * A list with its shared objects. Its first part is the list, and the others say which objects in
+   * it are identical: see `ValueTable.formOf`.
+   */
   sharing: 8,
-  /** A variant of a value. Its first part is the value, and its second part distinguishes it from other values with the same data. */
+  /**
+   * A variant of a value. Its first part is the value, and its second part distinguishes it from
+   * other values with the same data.
+   */
   variant: 9,
-  /** A constant in the data for a property. Its parts are its data, and the object itself as a simple value. */
+  /**
+   * A constant in the data for a property. Its parts are its data, and the object itself as a
+   * simple value.
+   */
   constant: 10,
 } as const;
 
@@ -39,7 +51,10 @@ export const Trait = {
 const kindMask = 15;
 const traitMask = 496;
 const lengthShift = 9;
-/** A tuple starts with its length, traits and kind in one cell, and its canonical number in the next. */
+/**
+ * A tuple starts with its length, traits and kind in one cell, and its canonical number in the
+ * next.
+ */
 const headLength = 2;
 /** Integers of up to this magnitude aren't stored, but encoded directly in their value numbers. */
 const inlineMax = 2 ** 27;
@@ -49,11 +64,13 @@ const minusZero = Symbol('-0');
 const simpleBytes = 64;
 
 /**
- * Numbers values that are given as the numbers of their parts. Equal values get the same number, and are stored once.
+ * Numbers values that are given as the numbers of their parts. Equal values get the same number,
+ * and are stored once.
  *
- * A simple value, such as a text, has a negative number. Any other value is a tuple, and its number is its position in one
- * array of integers. That number is exact: it depends on the order of keys and entries. The *canonical* number of a tuple is
- * that of the first one with the same data in any order, so data that has one order needs no second tuple.
+ * A simple value, such as a text, has a negative number. Any other value is a tuple, and its number
+ * is its position in one array of integers. That number is exact: it depends on the order of keys
+ * and entries. The *canonical* number of a tuple is that of the first one with the same data in any
+ * order, so data that has one order needs no second tuple.
  *
  * Cost: 8 bytes for each tuple, 4 for each part, and 8 to 16 in the hash table.
  * Source: hash consing (Goto 1974); Holzmann, "State Compression in SPIN", 1997, "Collapse".
@@ -112,7 +129,10 @@ export class Tuples {
     return (code & 1) === 0 ? (code >> 1) - inlineMax : this.#simpleValues[code >> 1];
   }
 
-  /** Adds a part to the tuple that is being collected. Tuples can be nested: note `height` before the first part. */
+  /**
+   * Adds a part to the tuple that is being collected. Tuples can be nested: note `height` before
+   * the first part.
+   */
   push(part: number): void {
     if (this.height === this.#stack.length) this.#stack = doubled(this.#stack, 0);
     this.#stack[this.height++] = part;
@@ -121,7 +141,8 @@ export class Tuples {
   /** Takes the parts from a height on off the stack, and returns the number of their tuple. */
   close(kind: Kind, from: number): number {
     const head = ((this.height - from) << lengthShift) | kind;
-    // First try the position right after the last result. A tuple is usually stored right after its newest part, and that memory is in the processor's cache.
+    // First try the position right after the last result. A tuple is usually stored right after its
+    // newest part, and that memory is in the processor's cache.
     let number = this.#afterLast;
     if (number === this.#used || !this.#matches(number, head, from)) {
       const slots = this.#slots;
@@ -191,7 +212,10 @@ export class Tuples {
     return undefined;
   }
 
-  /** The number that is the same for equal data, whatever its order and whichever objects are shared. */
+  /**
+   * The number that is the same for equal data, whatever its order and whichever objects are
+   * shared.
+   */
   canonicalOf(number: number): number {
     return number < 0 ? number : this.#cells[number + 1]!;
   }
@@ -220,7 +244,8 @@ export class Tuples {
     const length = this.height - from;
     switch (kind) {
       case Kind.keys: {
-        // JavaScript lists array indices first, in a fixed order. So the order of keys can vary only if the last two aren't indices.
+        // JavaScript lists array indices first, in a fixed order. So the order of keys can vary
+        // only if the last two aren't indices.
         const key = length > 1 && this.simpleValue(this.#stack[this.height - 2]!);
         return typeof key === 'string' && !isArrayIndex(key) ? Trait.keyOrder : 0;
       }
@@ -239,7 +264,10 @@ export class Tuples {
     }
   }
 
-  /** Finds the canonical number of a new tuple. All tuples with the same data share a normal form, which records the first of them. */
+  /**
+   * Finds the canonical number of a new tuple. All tuples with the same data share a normal form,
+   * which records the first of them.
+   */
   #findCanonical(tuple: number): void {
     const kind = this.kindOf(tuple);
     if (kind >= Kind.sharing) {
@@ -309,7 +337,10 @@ export function entriesIn(parts: readonly number[]): (readonly [key: number, val
   return entries;
 }
 
-/** Whether JavaScript lists a key before all others, in ascending order. Larger numbers keep the order of writing. */
+/**
+ * Whether JavaScript lists a key before all others, in ascending order. Larger numbers keep the
+ * order of writing.
+ */
 export function isArrayIndex(key: string): boolean {
   return /^(?:0|[1-9]\d*)$/.test(key) && Number(key) < 2 ** 32 - 1;
 }

@@ -18,7 +18,10 @@ import { Kind, Tuples } from './tuples.ts';
 export interface Source {
   /** Describes the value at an index for an error: `the context of chart "server"`. */
   readonly where: (index: number) => string;
-  /** If given, objects of classes and functions are accepted. They count as equal if their texts are: see `canonical`. */
+  /**
+   * If given, objects of classes and functions are accepted. They count as equal if their texts
+   * are: see `canonical`.
+   */
   readonly classes?: Classes | undefined;
   /** Whether a function or a symbol is only equal to itself. */
   readonly keepsFunctions?: boolean;
@@ -43,8 +46,9 @@ let tableCount = 0;
 /**
  * Numbers plain data, and makes objects from numbers again.
  *
- * A context shares most of its objects with the one before the step. Each frozen object keeps its number in its `ValueNote`, so a
- * step pays only for the objects that it has made. The given objects are never replaced, so `===` keeps its meaning.
+ * A context shares most of its objects with the one before the step. Each frozen object keeps its
+ * number in its `ValueNote`, so a step pays only for the objects that it has made. The given
+ * objects are never replaced, so `===` keeps its meaning.
  *
  * Numbers are comparable only with those of the same table.
  */
@@ -58,7 +62,10 @@ export class ValueTable {
   readonly #opaque = new Map<number, unknown>();
   /** The notes of the objects in the values that are being numbered or built, as a stack. */
   readonly #notes: ValueNote[] = [];
-  /** The items of the lists that are being built, as a stack. A slice of it has no spare capacity, unlike a list that has grown. */
+  /**
+   * The items of the lists that are being built, as a stack. A slice of it has no spare capacity,
+   * unlike a list that has grown.
+   */
   readonly #items: unknown[] = [];
   readonly #recentKeys = new Array<{ keys: readonly string[]; number: number } | undefined>(
     recentKeysCount,
@@ -72,7 +79,8 @@ export class ValueTable {
   #hasFrozen = false;
 
   /**
-   * Freezes a value, and gives its exact number. That depends on the order of keys and entries, but not on which objects are the same.
+   * Freezes a value, and gives its exact number. That depends on the order of keys and entries, but
+   * not on which objects are the same.
    *
    * @throws FaultlineError `FL202` with the path to the first value that is not plain data.
    */
@@ -83,8 +91,8 @@ export class ValueTable {
   }
 
   /**
-   * The number that a copy of a value would have. It is faster, as it neither freezes lists, records, Sets and Maps nor looks for their
-   * hidden keys.
+   * The number that a copy of a value would have. It is faster, as it neither freezes lists,
+   * records, Sets and Maps nor looks for their hidden keys.
    */
   numberOfCopy(value: unknown, source: Source): number {
     this.#begin(source);
@@ -93,16 +101,17 @@ export class ValueTable {
   }
 
   /**
-   * The number of a list of values that is the same only if no program can distinguish them. It also depends on which
-   * objects in them are the same, and which are constants. New objects aren't frozen, as most are dropped
-   * at once.
+   * The number of a list of values that is the same only if no program can distinguish them. It
+   * also depends on which objects in them are the same, and which are constants. New objects aren't
+   * frozen, as most are dropped at once.
    *
    * @throws FaultlineError as {@link numberOf}.
    */
   formOf(values: readonly unknown[], source: Source): number {
     const form = this.#formOf(values, source);
     if (!this.#hasFrozen) return form;
-    // Some objects got their notes during the traversal, so it may not have recognized their second visits.
+    // Some objects got their notes during the traversal, so it may not have recognized their second
+    // visits.
     for (const value of values) this.numberOf(value, source);
     return this.#formOf(values, source);
   }
@@ -129,7 +138,10 @@ export class ValueTable {
     return list;
   }
 
-  /** Frozen objects with a form, or a variant of it. No program can distinguish them from those that were numbered. */
+  /**
+   * Frozen objects with a form, or a variant of it. No program can distinguish them from those that
+   * were numbered.
+   */
   rebuild(form: number): readonly unknown[] {
     return this.#sharing.rebuild(this.#withoutVariant(form), this.listOf(form));
   }
@@ -144,7 +156,8 @@ export class ValueTable {
   }
 
   /**
-   * Makes a new frozen object from its number. For a value that isn't plain data, returns the first object that had this number.
+   * Makes a new frozen object from its number. For a value that isn't plain data, returns the first
+   * object that had this number.
    *
    * @param valueOf - Gives the object for each part that is a tuple, in order.
    */
@@ -204,7 +217,9 @@ export class ValueTable {
     return map;
   }
 
-  /** Starts to number a value. It resets the stacks, which an earlier error may have left filled. */
+  /**
+   * Starts to number a value. It resets the stacks, which an earlier error may have left filled.
+   */
   #begin(source: Source): void {
     this.#source = source;
     this.tuples.height = 0;
@@ -242,7 +257,10 @@ export class ValueTable {
     return number;
   }
 
-  /** The number of a value. Reports its objects to {@link #sharing}. Every step runs this on its result. */
+  /**
+   * The number of a value. Reports its objects to {@link #sharing}. Every step runs this on its
+   * result.
+   */
   #numberInForm(value: unknown, depth: number): number {
     if (typeof value !== 'object' || value === null) return this.#numberOfSimple(value);
     const sharing = this.#sharing;
@@ -356,7 +374,10 @@ export class ValueTable {
     return number;
   }
 
-  /** Throws the error for a value that isn't plain data. Writing it as text is slower than numbering it, but finds the path to the mistake. */
+  /**
+   * Throws the error for a value that isn't plain data. Writing it as text is slower than numbering
+   * it, but finds the path to the mistake.
+   */
   #requireData(): void {
     canonical(this.#root, this.#source.where(this.#rootIndex), this.#source.classes);
   }

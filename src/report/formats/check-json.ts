@@ -29,18 +29,26 @@ export interface CheckJsonProperty extends Pick<
 > {
   /** How many steps the counterexample or witness has; null when there is none. */
   readonly steps: number | null;
-  /** The counterexample or witness, as it would stand in a file of its own; null when there is none. */
+  /**
+   * The counterexample or witness, as it would stand in a file of its own; null when there is none.
+   */
   readonly trace: TraceFile | null;
   /** Present if the bounds cut off behaviors that were waiting for the goal. */
   readonly cutOff?: {
     /** A run that doesn't reach the goal within the bounds; null when there is none. */
     readonly trace: TraceFile | null;
-    /** The fewest further steps until a run leaves the bounds. If they are many, the bounds aren't the likely cause. */
+    /**
+     * The fewest further steps until a run leaves the bounds. If they are many, the bounds aren't
+     * the likely cause.
+     */
     readonly stepsToBounds: number | null;
     /** Present if the trace ends with one round of a wait that seems endless. */
     readonly livelock?: Livelock;
   };
-  /** Present if the property is violated at the moments that were tried, but may hold at others. `trace` is that run. */
+  /**
+   * Present if the property is violated at the moments that were tried, but may hold at others.
+   * `trace` is that run.
+   */
   readonly unconfirmed?: {
     /** The run that violates the property at those moments. */
     readonly trace: TraceFile | null;
@@ -69,7 +77,10 @@ export function modelJson(model: Model): ModelJson {
   return { protocol: protocol.id, size, parameters, mutation, network, faults };
 }
 
-/** The JSON fields that say what was checked. The results of checks, fault levels and walks share them. */
+/**
+ * The JSON fields that say what was checked. The results of checks, fault levels and walks share
+ * them.
+ */
 interface Checked extends ModelJson {
   /** The version of this format. New fields don't increase it. */
   readonly schemaVersion: 1;
@@ -79,9 +90,15 @@ interface Checked extends ModelJson {
   readonly seconds: number;
   /** The names of the properties that are not asked with these parameters and faults. */
   readonly notAsked: readonly string[];
-  /** Sentences about the faults, such as which properties they rule out, and why. Present only if there are some. */
+  /**
+   * Sentences about the faults, such as which properties they rule out, and why. Present only if
+   * there are some.
+   */
   readonly notes?: readonly string[];
-  /** The rules of the protocol's source that the model changes or leaves out. Present only if the protocol names some. */
+  /**
+   * The rules of the protocol's source that the model changes or leaves out. Present only if the
+   * protocol names some.
+   */
   readonly differs?: readonly string[];
 }
 
@@ -122,9 +139,15 @@ const checkFields = [
 
 /** What a check without a violation leaves open, in JSON. */
 interface Gaps {
-  /** The kinds of faults that the model doesn't allow, such as `crashes`. Present unless the verdict is `violated`, or the spec is a single machine. */
+  /**
+   * The kinds of faults that the model doesn't allow, such as `crashes`. Present unless the verdict
+   * is `violated`, or the spec is a single machine.
+   */
   readonly untried?: readonly string[];
-  /** The arguments of `faultline check` that accept the bound. Present if the verdict is `unknown` only because Faultline has chosen it. */
+  /**
+   * The arguments of `faultline check` that accept the bound. Present if the verdict is `unknown`
+   * only because Faultline has chosen it.
+   */
   readonly acceptWith?: readonly string[];
   /** The same as `acceptWith`, as a line to paste into the protocol. */
   readonly acceptLine?: string;
@@ -167,7 +190,10 @@ export interface CheckJson
   readonly time: Time;
   /** The result for each property. */
   readonly properties: readonly CheckJsonProperty[];
-  /** The parts of the spec, and whether each was exercised. Null if memory ran out, or if you interrupted a search of over 100,000 states. */
+  /**
+   * The parts of the spec, and whether each was exercised. Null if memory ran out, or if you
+   * interrupted a search of over 100,000 states.
+   */
   readonly coverage: SpecCoverage | null;
   /** What qualifies the verdict. Present only if something does. */
   readonly doubts?: readonly WordedDoubt[];
@@ -264,7 +290,10 @@ export interface LevelsJson extends Checked, Gaps, Pick<CheckJson, 'doubts' | 'b
   readonly levels: readonly FaultLevel[];
 }
 
-/** Builds the JSON form of fault levels that are already explained. The public `levelsJson` calls it. */
+/**
+ * Builds the JSON form of fault levels that are already explained. The public `levelsJson` calls
+ * it.
+ */
 export function formatLevels(levels: ExplainedLevels, about: AboutCheck): LevelsJson {
   const { model, verdict, faultsPossible } = levels;
   const { faults, broken } = levels.levels.at(-1) as FaultLevel;
@@ -284,8 +313,8 @@ export function formatLevels(levels: ExplainedLevels, about: AboutCheck): Levels
 /** One property in the JSON form of random walks. */
 export interface WalkJsonProperty extends CheckJsonProperty {
   /**
-   * For a liveness property: the number of walks that reached a fair cycle, or a state where the system may stop. If it
-   * is 0, the verdict is `unknown`. Null for other properties.
+   * For a liveness property: the number of walks that reached a fair cycle, or a state where the
+   * system may stop. If it is 0, the verdict is `unknown`. Null for other properties.
    */
   readonly behaviors: number | null;
   /** For a violation by programs: uncaught errors, and the assumptions that would rule it out. */
@@ -314,7 +343,9 @@ export interface WalkJson
   readonly properties: readonly WalkJsonProperty[];
 }
 
-/** Builds the JSON form of random walks that are already explained. The public `walkJson` calls it. */
+/**
+ * Builds the JSON form of random walks that are already explained. The public `walkJson` calls it.
+ */
 export function formatWalks(result: ExplainedWalks, about: AboutCheck): WalkJson {
   return {
     ...checkedJson(result.model, about),

@@ -26,9 +26,9 @@ const actionColumns = 30;
 /**
  * A state graph in the DOT language, for Graphviz. Line break at the end.
  *
- * Every initial state is bold and has an arrow from a dot. Transitions between the same two states are
- * one edge with a label for each; those that change nothing are dashed loops. A graph that is not
- * complete says so above the picture.
+ * Every initial state is bold and has an arrow from a dot. Transitions between the same two states
+ * are one edge with a label for each; those that change nothing are dashed loops. A graph that is
+ * not complete says so above the picture.
  *
  * Source: Graphviz, "The DOT Language" and "escString".
  */
@@ -36,7 +36,10 @@ export function graphDot(graph: StateGraph): string {
   return [...graphDotLines(graph)].join('');
 }
 
-/** Like {@link graphDot}, but line by line, because the text of a large graph is too long for one string. */
+/**
+ * Like {@link graphDot}, but line by line, because the text of a large graph is too long for one
+ * string.
+ */
 export function* graphDotLines(graph: StateGraph): Iterable<string> {
   yield `digraph ${quoted(graph.model.protocol.id)} {\n`;
   for (const line of linesInside(graph)) yield `  ${line}\n`;
@@ -87,22 +90,27 @@ function quoted(text: string): string {
 /**
  * A state graph in the Aldebaran format, which CADP, mCRL2 and LTSmin read. Line break at the end.
  *
- * The format has one initial state, number 0. When the graph has several, 0 is an additional state with
- * a transition `i`, the internal action, to each of them, and every other number is one higher than in
- * the graph. The states of the format are bare numbers: what they are is in the JSON form of the graph.
+ * The format has one initial state, number 0. When the graph has several, 0 is an additional state
+ * with a transition `i`, the internal action, to each of them, and every other number is one higher
+ * than in the graph. The states of the format are bare numbers: what they are is in the JSON form
+ * of the graph.
  *
- * A label is in quotes and ASCII: an arrow is `->`, a quote, a backslash or a character beyond ASCII is
- * written `\uXXXX`. So are a bar and a parenthesis within a string: mCRL2 takes a bar for the end of an action, and
- * refuses a label whose parentheses don't match. mCRL2 calls the internal action `tau`; its tools take `--tau=i`.
+ * A label is in quotes and ASCII: an arrow is `->`, a quote, a backslash or a character beyond
+ * ASCII is written `\uXXXX`. So are a bar and a parenthesis within a string: mCRL2 takes a bar for
+ * the end of an action, and refuses a label whose parentheses don't match. mCRL2 calls the internal
+ * action `tau`; its tools take `--tau=i`.
  *
- * Source: CADP manual, "aut", 2014: `des (initial, transitions, states)`, then `(from, "label", to)`; mCRL2,
- * class `action_label_string`.
+ * Source: CADP manual, "aut", 2014: `des (initial, transitions, states)`, then
+ * `(from, "label", to)`; mCRL2, class `action_label_string`.
  */
 export function graphAut(graph: StateGraph): string {
   return [...graphAutLines(graph)].join('');
 }
 
-/** Like {@link graphAut}, but line by line, because the text of a large graph is too long for one string. */
+/**
+ * Like {@link graphAut}, but line by line, because the text of a large graph is too long for one
+ * string.
+ */
 export function* graphAutLines({ states, edges }: StateGraph): Iterable<string> {
   const initial = states.filter((state) => state.initial);
   const added = initial.length === 1 && initial[0]?.id === 0 ? 0 : 1;
@@ -114,7 +122,10 @@ export function* graphAutLines({ states, edges }: StateGraph): Iterable<string> 
   }
 }
 
-/** Escapes the characters of a label that tools for the Aldebaran format may misread, such as quotes, `|` and non-ASCII. */
+/**
+ * Escapes the characters of a label that tools for the Aldebaran format may misread, such as
+ * quotes, `|` and non-ASCII.
+ */
 function asciiLabel(label: string): string {
   const text = onOneLine(label.replaceAll('\\', escapeOf))
     .replace(/"[^"]*"/g, (string) => string.replace(/[()]/g, escapeOf))
@@ -163,14 +174,17 @@ export interface GraphJson extends ModelJson {
 }
 
 /**
- * A state graph as JSON text, a {@link GraphJson}: a line for each state and each edge, so that two of
- * them can be compared line by line. Line break at the end.
+ * A state graph as JSON text, a {@link GraphJson}: a line for each state and each edge, so that two
+ * of them can be compared line by line. Line break at the end.
  */
 export function graphJson(graph: StateGraph): string {
   return [...graphJsonLines(graph)].join('');
 }
 
-/** Like {@link graphJson}, but in parts, because the text of a large graph is too long for one string. */
+/**
+ * Like {@link graphJson}, but in parts, because the text of a large graph is too long for one
+ * string.
+ */
 export function graphJsonLines({ model, complete, states, edges }: StateGraph): Iterable<string> {
   const object: GraphJson = {
     format: 'faultline-graph',
@@ -192,9 +206,9 @@ export function graphJsonLines({ model, complete, states, edges }: StateGraph): 
 /**
  * A state graph as a Mermaid state diagram. Line break at the end.
  *
- * An arrow from a dot leads to each initial state. Transitions between the same two states are one arrow,
- * with a line for each. A graph that is not complete says so in a note. Mermaid is for small graphs: it
- * draws no text of more than 50 000 characters.
+ * An arrow from a dot leads to each initial state. Transitions between the same two states are one
+ * arrow, with a line for each. A graph that is not complete says so in a note. Mermaid is for small
+ * graphs: it draws no text of more than 50 000 characters.
  *
  * Source: Mermaid 11, "State diagrams".
  */
@@ -202,7 +216,10 @@ export function graphMermaid(graph: StateGraph): string {
   return [...graphMermaidLines(graph)].join('');
 }
 
-/** Like {@link graphMermaid}, but line by line, because the text of a large graph is too long for one string. */
+/**
+ * Like {@link graphMermaid}, but line by line, because the text of a large graph is too long for
+ * one string.
+ */
 export function* graphMermaidLines(graph: StateGraph): Iterable<string> {
   yield 'stateDiagram-v2\n';
   for (const line of mermaidLinesInside(graph)) yield `  ${line}\n`;
@@ -224,8 +241,8 @@ function* mermaidLinesInside({ states, edges, complete }: StateGraph): Iterable<
 }
 
 /**
- * A trace as a graph in the DOT language, for Graphviz: its states in order. If it has a cycle, the last step
- * leads back to the start of the cycle. Line break at the end.
+ * A trace as a graph in the DOT language, for Graphviz: its states in order. If it has a cycle, the
+ * last step leads back to the start of the cycle. Line break at the end.
  */
 export function traceDot(
   trace: Trace,

@@ -17,7 +17,10 @@ interface Participant {
   readonly name: string;
 }
 
-/** Writes a trace that is already explained as a Mermaid sequence diagram. The public `mermaidSequence` calls it. */
+/**
+ * Writes a trace that is already explained as a Mermaid sequence diagram. The public
+ * `mermaidSequence` calls it.
+ */
 export function wordMermaid(
   trace: Trace,
   property: TraceProperty | undefined,
@@ -67,7 +70,9 @@ export function wordMermaid(
   return ['sequenceDiagram', ...lines.map((line) => `  ${line}`), ''].join('\n');
 }
 
-/** The lines that close the `loop` block of a trace's cycle, with a note on why the cycle is fair. */
+/**
+ * The lines that close the `loop` block of a trace's cycle, with a note on why the cycle is fair.
+ */
 function cycleLines(cycle: TraceCycle, steps: number, over: string): readonly string[] {
   const end = cycle.start < steps ? ['end'] : [];
   return [...end, noteLine(over, [cycleText(cycle, steps), ...fairnessTexts(cycle)])];

@@ -41,8 +41,9 @@ interface MutantJson extends Pick<
   'name' | 'role' | 'kind' | 'says' | 'states' | 'survived'
 > {
   /**
-   * A survivor is `unexercised` (the changed code never runs), `unchanged` (same behavior) or `unnoticed` (different
-   * behavior). A limit has left a mutant `cut off`, and an interruption `unchecked`. A `refused` chart can't be checked.
+   * A survivor is `unexercised` (the changed code never runs), `unchanged` (same behavior) or
+   * `unnoticed` (different behavior). A limit has left a mutant `cut off`, and an interruption
+   * `unchecked`. A `refused` chart can't be checked.
    */
   readonly outcome: MutantResult['outcome']['kind'];
   /** The size that showed the outcome. */
@@ -55,7 +56,9 @@ interface MutantJson extends Pick<
   readonly why: string | null;
   /** The reason that the spec's `survivors` give for this mutant, or null. */
   readonly allowed: string | null;
-  /** A shortest run that differs. The mutant's trace can be replayed once the entry is in the spec. */
+  /**
+   * A shortest run that differs. The mutant's trace can be replayed once the entry is in the spec.
+   */
   readonly difference: {
     /** The run of the unchanged protocol. */
     readonly original: TraceFile;

@@ -8,7 +8,10 @@ import type { TrackedMessage } from '../../traces/simulation/traffic.ts';
 import { onOneLine } from '../text-layout.ts';
 import { describeStep } from '../step-description.ts';
 
-/** For each process, the number of its events that happened before or at this event. Zeros are omitted. */
+/**
+ * For each process, the number of its events that happened before or at this event. Zeros are
+ * omitted.
+ */
 export type VectorClock = Readonly<Record<string, number>>;
 
 /** The regular expression with which ShiViz parses events, on the first line of the log. */
@@ -35,7 +38,8 @@ export function wordShiviz(
 }
 
 /**
- * Computes the vector clock of each event. One event happened before another exactly if its clock is smaller.
+ * Computes the vector clock of each event. One event happened before another exactly if its clock
+ * is smaller.
  *
  * Source: Fidge, "Timestamps in Message-Passing Systems That Preserve the Partial Ordering", 1988.
  */
@@ -82,8 +86,8 @@ export interface CausalEvent {
 /**
  * Returns the events of a trace: the start of each process, then the steps.
  *
- * Losses and duplications are events of the receiver without a sending event. Only in a `set` network does a duplicate
- * have one, because it is delivered immediately.
+ * Losses and duplications are events of the receiver without a sending event. Only in a `set`
+ * network does a duplicate have one, because it is delivered immediately.
  */
 export function causalEvents(trace: Trace): readonly CausalEvent[] {
   const { start } = trace;

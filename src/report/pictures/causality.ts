@@ -14,15 +14,16 @@ export interface Causes {
 }
 
 /**
- * Computes the happened-before relation of a trace. A step happens after the previous step of the same process, after
- * the step that sent the message it receives, and after everything before those. Two concurrent steps cannot cause
- * each other.
+ * Computes the happened-before relation of a trace. A step happens after the previous step of the
+ * same process, after the step that sent the message it receives, and after everything before
+ * those. Two concurrent steps cannot cause each other.
  *
- * A loss, duplication or reordering happens after the message was sent, and before a copy is delivered. It is not a
- * step of the receiver. A tick is a step of every process.
+ * A loss, duplication or reordering happens after the message was sent, and before a copy is
+ * delivered. It is not a step of the receiver. A tick is a step of every process.
  *
  * Cost: linear in the number of steps, plus the same for each `past` or `future` that is read.
- * Source: Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System", 1978, "The partial ordering".
+ * Source: Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System", 1978, "The
+ * partial ordering".
  *
  * @returns The causes and effects of each step, in trace order.
  */
@@ -137,8 +138,8 @@ export function runText({ from, until }: Pick<LocalRun, 'from' | 'until'>): stri
 }
 
 /**
- * Finds the runs of local steps in a trace. Faults and the steps of a cycle are never part of a run, so that they stay
- * visible.
+ * Finds the runs of local steps in a trace. Faults and the steps of a cycle are never part of a
+ * run, so that they stay visible.
  */
 export function localRuns(trace: Trace): readonly LocalRun[] {
   const runs: LocalRun[] = [];

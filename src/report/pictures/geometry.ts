@@ -78,8 +78,9 @@ export function withMargin({ x, y, width, height }: Box, margin: number): Box {
 }
 
 /**
- * The fonts of every picture. All but the last have the same advance widths, those of Helvetica. Where there
- * is none of them, `textElement` narrows the letters: a text takes the space that {@link textWidth} says.
+ * The fonts of every picture. All but the last have the same advance widths, those of Helvetica.
+ * Where there is none of them, `textElement` narrows the letters: a text takes the space that
+ * {@link textWidth} says.
  */
 export const fontFamily = "Helvetica, Arial, 'Liberation Sans', Arimo, 'Nimbus Sans', sans-serif";
 
@@ -95,10 +96,11 @@ export interface Face {
 /**
  * The width of a text in units of the picture, without kerning.
  *
- * A letter with an accent is as wide as without. What else is outside ASCII counts as an average letter, or as
- * a square where it is that wide.
+ * A letter with an accent is as wide as without. What else is outside ASCII counts as an average
+ * letter, or as a square where it is that wide.
  *
- * Source: Adobe Systems, "Font Metrics for PDF Core 14 Fonts", Helvetica.afm and Helvetica-Bold.afm.
+ * Source: Adobe Systems, "Font Metrics for PDF Core 14 Fonts", Helvetica.afm and
+ * Helvetica-Bold.afm.
  */
 export function textWidth(text: string, { size, bold = false, isMono = false }: Face): number {
   if (isMono) return [...text].reduce((sum, one) => sum + widthOfCharacter(one) * 0.6 * size, 0);
@@ -118,7 +120,9 @@ export function textWidth(text: string, { size, bold = false, isMono = false }: 
   return (thousandths * size) / 1000;
 }
 
-/** How far below the top of its line the baseline of a text is, when the line is `lineHeight` high. */
+/**
+ * How far below the top of its line the baseline of a text is, when the line is `lineHeight` high.
+ */
 export function baseline(lineHeight: number, { size }: Face): number {
   // The capital letters, 718 thousandths high, stand in the middle.
   return (lineHeight + 0.718 * size) / 2;
@@ -167,7 +171,9 @@ const others: Readonly<Record<string, number>> = {
   '✕': 838,
 };
 
-/** The widths of the ASCII characters from the space to the tilde, in thousandths of the font size. */
+/**
+ * The widths of the ASCII characters from the space to the tilde, in thousandths of the font size.
+ */
 const regularWidths: Widths = [
   278, 278, 355, 556, 556, 889, 667, 191, 333, 333, 389, 584, 278, 333, 278, 278, 556, 556, 556,
   556, 556, 556, 556, 556, 556, 556, 278, 278, 584, 584, 584, 556, 1015, 667, 667, 722, 722, 667,
@@ -194,7 +200,10 @@ export function between(from: Point, to: Point, part: number): Point {
   return { x: from.x + (to.x - from.x) * part, y: from.y + (to.y - from.y) * part };
 }
 
-/** The point that lies `ahead` of a point in the direction of another, and `aside` to the right of that way. */
+/**
+ * The point that lies `ahead` of a point in the direction of another, and `aside` to the right of
+ * that way.
+ */
 export function toward(from: Point, to: Point, ahead: number, aside = 0): Point {
   const far = apart(from, to);
   const [x, y] = far === 0 ? [1, 0] : [(to.x - from.x) / far, (to.y - from.y) / far];

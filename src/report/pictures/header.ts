@@ -22,14 +22,16 @@ export const themeKey = 'vitepress-theme-appearance';
 export interface HeaderPlace {
   /** The address of the lab, without `#`. Empty in the lab itself. */
   readonly lab: string;
-  /** The path to the root of the site. Without a site, the header leads only to the lab's own pages. */
+  /**
+   * The path to the root of the site. Without a site, the header leads only to the lab's own pages.
+   */
   readonly site?: string | undefined;
   readonly current: keyof typeof siteSections;
 }
 
 /**
- * The content of the header that the lab and the stories share with the site. Nothing is escaped. The page has to
- * handle clicks on `#theme`.
+ * The content of the header that the lab and the stories share with the site. Nothing is escaped.
+ * The page has to handle clicks on `#theme`.
  *
  * @param place - Undefined for a page that stands alone, which has no links.
  */
@@ -60,7 +62,9 @@ function linksHtml(links: readonly (readonly [string, string])[], current: strin
   return items.join('');
 }
 
-/** The CSS of a header with the class `top`. Where the site's links don't fit, a button opens them. */
+/**
+ * The CSS of a header with the class `top`. Where the site's links don't fit, a button opens them.
+ */
 export const headerCss = `.top { box-sizing: border-box; height: 56px; padding: 0 32px; display: flex; align-items: center; gap: 8px; flex: none; border-bottom: 1px solid var(--line); font: var(--body) var(--sans) }
 .top a { text-decoration: none }
 .top :is(.brand, nav a) { display: flex; align-items: center; justify-content: center; min-width: 44px; min-height: 44px }

@@ -34,8 +34,9 @@ const knownThings = new WeakMap<StateLooks, readonly DrawnThing[]>();
 const marksMax = 6;
 
 /**
- * The moments of a run that are worth a name, in order: the first violation, harm and mistake, then faults, new leaders and holders, repairs,
- * and timeouts. Of equally important ones, the latest are kept.
+ * The moments of a run that are worth a name, in order: the first violation, harm and mistake, then
+ * faults, new leaders and holders, repairs, and timeouts. Of equally important ones, the latest are
+ * kept.
  *
  * Cost: the looks of every step that is new since the last call.
  *
@@ -55,7 +56,8 @@ export function timelineMarks(
   const marks = path.slice(1).flatMap((step) => {
     if (!step.isTaken()) return [];
     const own = markOf(step, thingsAt);
-    // If the step already has a mark for the harm in its picture, keep that mark, whose text is shorter.
+    // If the step already has a mark for the harm in its picture, keep that mark, whose text is
+    // shorter.
     const mark = step === violation && own?.rank !== 0 ? harmMark(step, violatedAt(step)) : own;
     if (step.depth === mistakeStep && mark?.rank !== 0) return { ...mistakeMark, step: step.depth };
     return mark === undefined ? [] : { ...mark, step: step.depth };
@@ -96,7 +98,10 @@ type Unplaced = Omit<TimelineMark, 'step'>;
 const mistakeMark: Unplaced = { icon: 'alert', text: 'Mistake', isBad: true, rank: 0 };
 const violationMark: Unplaced = { icon: 'cross', text: 'Violation', isBad: true, rank: 0 };
 
-/** The mark of a violation. Its text is the `harm` of a violated property, if that has at most 34 characters. */
+/**
+ * The mark of a violation. Its text is the `harm` of a violated property, if that has at most 34
+ * characters.
+ */
 function harmMark({ model }: Step, names: readonly string[]): Unplaced {
   const harms = names.flatMap((name) => model.properties[name]?.harm ?? []);
   const harm = harms.find(({ length }) => length <= 34);
@@ -105,7 +110,9 @@ function harmMark({ model }: Step, names: readonly string[]): Unplaced {
 
 type UnmarkedKind = 'deliver' | 'duplicate' | 'reorder' | 'stimulus' | 'answer' | 'tick';
 
-/** The timeline mark of each kind of action. In its text, `$` stands for the name of the process. */
+/**
+ * The timeline mark of each kind of action. In its text, `$` stands for the name of the process.
+ */
 const actionMarks: Partial<Record<Action['kind'], Unplaced>> = {
   crash: { icon: 'power', text: '$ crashes', isBad: true, rank: 1 },
   pause: { icon: 'snow', text: '$ freezes', isBad: false, rank: 1 },

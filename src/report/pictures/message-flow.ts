@@ -73,7 +73,9 @@ function rowElement({ type, points, label, size, states }: FlowRow): SvgElement 
   ]);
 }
 
-/** The message flow between roles, with the positions of all parts: plain data, ready to be drawn. */
+/**
+ * The message flow between roles, with the positions of all parts: plain data, ready to be drawn.
+ */
 export interface FlowLayout {
   /** The title of the picture. */
   readonly title: string;
@@ -113,7 +115,10 @@ export interface FlowRow {
   readonly points: readonly Point[];
   /** The label of the arrow. */
   readonly label: FlowText;
-  /** The name of the protocol size at which the message was found, if the picture is of another size. */
+  /**
+   * The name of the protocol size at which the message was found, if the picture is of another
+   * size.
+   */
   readonly size: FlowText;
   /** The states in which it is sent and received, beside the lanes. */
   readonly states: readonly FlowText[];
@@ -149,8 +154,9 @@ const statesWidth = 180;
 const statesMax = 6;
 
 /**
- * Lays out the message flow of a protocol: a lane for each role, and a row for each type of message between two roles.
- * The rows are in the order in which a search finds the messages, not in the order of time.
+ * Lays out the message flow of a protocol: a lane for each role, and a row for each type of message
+ * between two roles. The rows are in the order in which a search finds the messages, not in the
+ * order of time.
  */
 export function flowLayout({
   model,
@@ -270,8 +276,8 @@ function placed(text: string, face: Face, place: Omit<FlowText, 'text' | 'width'
 }
 
 /**
- * Draws the message flow of a protocol as a Mermaid flowchart, which GitHub displays. Each arrow lists the types of
- * messages between two roles. The text ends with a line break.
+ * Draws the message flow of a protocol as a Mermaid flowchart, which GitHub displays. Each arrow
+ * lists the types of messages between two roles. The text ends with a line break.
  *
  * Source: Mermaid 11, "Flowcharts".
  */

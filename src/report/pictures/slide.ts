@@ -21,7 +21,8 @@ const margin = 40;
 /**
  * Makes a slide in the format 16:9, as an SVG document.
  *
- * @param draw - Draws the picture for the room that the words leave. Without it, this is a title slide.
+ * @param draw - Draws the picture for the room that the words leave. Without it, this is a title
+ *   slide.
  */
 export function slideOf(
   { heading, headline, rest, choices = [] }: SlideText,

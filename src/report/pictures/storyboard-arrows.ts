@@ -9,12 +9,15 @@ import { textWidth } from './geometry.ts';
 import { markElement } from './spacetime/shapes.ts';
 import { arrowHead, element, numberText, pointsText, textElement, type SvgElement } from './svg.ts';
 
-/** A message counts as `lost` also if a partition or a crash keeps it from its receiver until the end of the run. */
+/**
+ * A message counts as `lost` also if a partition or a crash keeps it from its receiver until the
+ * end of the run.
+ */
 type MessageFate = 'received' | 'lost' | 'inFlight';
 
 /**
- * A message with the number of the step that decides its fate. One that stays in flight goes with the rest of its
- * broadcast, or else with the step that sends it.
+ * A message with the number of the step that decides its fate. One that stays in flight goes with
+ * the rest of its broadcast, or else with the step that sends it.
  */
 interface FatedMessage {
   readonly message: Envelope;
@@ -48,7 +51,10 @@ function canArrive({ from, to }: Envelope, { state, partition }: Step): boolean 
   return !isDown && (partition === undefined || !separates(partition, from, to));
 }
 
-/** The messages of one type in a scene. The arrows of a broadcast share a line, and so do those of its replies. */
+/**
+ * The messages of one type in a scene. The arrows of a broadcast share a line, and so do those of
+ * its replies.
+ */
 export interface ArrowGroup {
   readonly name: string;
   readonly lines: readonly (readonly RowArrow[])[];
@@ -86,7 +92,10 @@ export function arrowGroups(
   });
 }
 
-/** Whether two arrows can share a line: they have the same sender, and neither would hide that the other's message doesn't arrive. */
+/**
+ * Whether two arrows can share a line: they have the same sender, and neither would hide that the
+ * other's message doesn't arrive.
+ */
 function fansOut(one: RowArrow, other: RowArrow): boolean {
   const hides = (long: RowArrow, short: RowArrow) =>
     long.fate !== short.fate &&
@@ -165,7 +174,9 @@ function nameElements(group: ArrowGroup, left: number, { top, bottom, lanes }: A
   ];
 }
 
-/** A message that doesn't arrive ends short of its receiver, or at the partition that cuts it off. */
+/**
+ * A message that doesn't arrive ends short of its receiver, or at the partition that cuts it off.
+ */
 function rowArrowElement({ from, to, fate }: RowArrow, x: number, { lanes, cuts }: ArrowRoom) {
   const start = { x, y: lanes[from]! };
   const lane = lanes[to]!;

@@ -41,7 +41,10 @@ export interface BoardScene {
 export interface Card {
   readonly kind: string;
   readonly words: readonly Word[];
-  /** Whether the scene has left the process unchanged. Never true in the last scene, which shows the result. */
+  /**
+   * Whether the scene has left the process unchanged. Never true in the last scene, which shows the
+   * result.
+   */
   readonly isOld?: boolean;
 }
 
@@ -134,7 +137,10 @@ interface NamedEvent {
 
 const vectorNote = 'A vector counts the events that a process knows of, by process.';
 
-/** Names the events a, b, c, … Their vectors come from the messages of the run, so they are right even if the clocks are not. */
+/**
+ * Names the events a, b, c, … Their vectors come from the messages of the run, so they are right
+ * even if the clocks are not.
+ */
 function clockEvents(trace: Trace): readonly NamedEvent[] {
   const ids = trace.start.processes.map(({ id }) => id);
   const events = clockRun(endOf(trace), {}, 0).events.filter(({ clock }) => clock.length > 0);

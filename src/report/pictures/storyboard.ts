@@ -46,10 +46,11 @@ const headingFace = { size: 18, bold: true };
 const footFace = { size: 18 };
 
 /**
- * Draws a textbook run as a slide in the format 16:9, like figure 8 of the Raft paper: a column for each scene, and a row
- * for each process with its data after the scene.
+ * Draws a textbook run as a slide in the format 16:9, like figure 8 of the Raft paper: a column for
+ * each scene, and a row for each process with its data after the scene.
  *
- * @returns An SVG document. Undefined for any other trace, and for a run whose text would be cut off or too small.
+ * @returns An SVG document. Undefined for any other trace, and for a run whose text would be cut
+ *   off or too small.
  */
 export function storyboardSvg(
   trace: Trace,
@@ -188,7 +189,10 @@ function gridElements(
   ];
 }
 
-/** The width of all cards, and the width before the cards of each scene, which has room for its arrows and its heading. */
+/**
+ * The width of all cards, and the width before the cards of each scene, which has room for its
+ * arrows and its heading.
+ */
 function columnWidths(scenes: readonly BoardScene[], total: number) {
   const guttersFor = (cardWidth: number) =>
     scenes.map(({ arrows, heading }) =>
@@ -201,7 +205,9 @@ function columnWidths(scenes: readonly BoardScene[], total: number) {
   return { cardWidth, gutters: guttersFor(cardWidth) };
 }
 
-/** Each piece of data has a line, except that the entries of a log share theirs as far as they fit. */
+/**
+ * Each piece of data has a line, except that the entries of a log share theirs as far as they fit.
+ */
 function inLines(
   { words }: Card,
   room: number,

@@ -143,7 +143,9 @@ describe('roundedPath', () => {
   });
 });
 
-/** Source: W3C, "Web Content Accessibility Guidelines 2.2", relative luminance and contrast ratio. */
+/**
+ * Source: W3C, "Web Content Accessibility Guidelines 2.2", relative luminance and contrast ratio.
+ */
 function luminance(hex: string): number {
   const channels = [1, 3, 5].map((from) => parseInt(hex.slice(from, from + 2), 16) / 255);
   const [red = 0, green = 0, blue = 0] = channels.map((channel) =>

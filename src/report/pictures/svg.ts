@@ -79,8 +79,9 @@ const names: Readonly<Record<string, string>> = {
 };
 
 /**
- * A text as XML has it, in an element or an attribute. What XML cannot hold, control characters and halves
- * of surrogate pairs, becomes U+FFFD. Characters that change the direction of the text are escaped.
+ * A text as XML has it, in an element or an attribute. What XML cannot hold, control characters and
+ * halves of surrogate pairs, becomes U+FFFD. Characters that change the direction of the text are
+ * escaped.
  *
  * Source: W3C, "Extensible Markup Language (XML) 1.0", §2.2 and §2.4.
  */
@@ -101,13 +102,18 @@ function written(text: string): string {
 export interface PictureOptions {
   /** The color theme. By default, the picture follows the reader's system. */
   readonly theme?: Theme;
-  /** The prefix of the ids in the picture. By default, its kind. Pictures on the same page need different prefixes. */
+  /**
+   * The prefix of the ids in the picture. By default, its kind. Pictures on the same page need
+   * different prefixes.
+   */
   readonly id?: string;
 }
 
 /** A picture: what it shows, in words and in shapes. */
 export interface Picture {
-  /** The CSS class of the root element, such as `chart`. The picture's rules apply only inside it. */
+  /**
+   * The CSS class of the root element, such as `chart`. The picture's rules apply only inside it.
+   */
   readonly kind: string;
   /** What the picture shows, in a few words. */
   readonly title: string;
@@ -136,9 +142,11 @@ const commonRules: StyleRules = {
 };
 
 /**
- * A whole picture as an SVG document, which can stand in a file or within a page. Line break at the end.
+ * A whole picture as an SVG document, which can stand in a file or within a page. Line break at the
+ * end.
  *
- * It needs no font, style or script from elsewhere. Its text is text: it can be searched, copied and read out.
+ * It needs no font, style or script from elsewhere. Its text is text: it can be searched, copied
+ * and read out.
  */
 export function pictureText(picture: Picture, options: PictureOptions = {}): string {
   const { name, attributes, children } = pictureElement(picture, options);
@@ -178,7 +186,10 @@ export function pictureElement(
   );
 }
 
-/** Caches the last style sheet for each kind of picture and theme, because the rules hardly ever change. */
+/**
+ * Caches the last style sheet for each kind of picture and theme, because the rules hardly ever
+ * change.
+ */
 const sheets = new Map<string, { readonly rules: StyleRules; readonly sheet: string }>();
 
 function sheetOf({ kind, rules, colors, motion = '' }: Picture, theme: Theme): string {
@@ -211,8 +222,8 @@ export interface TextRun extends Face {
 /**
  * A line of text.
  *
- * It is as wide as `textWidth` says in every font: where letters are wider than those of Helvetica, they are
- * narrowed, so that no word sticks out of its box.
+ * It is as wide as `textWidth` says in every font: where letters are wider than those of Helvetica,
+ * they are narrowed, so that no word sticks out of its box.
  */
 export function textElement(text: string, place: TextPlace & Face): SvgElement {
   const attributes = { ...placeOf(place), ...setIn(place), ...lengthOf(textWidth(text, place)) };
@@ -242,10 +253,11 @@ function lengthOf(width: number): SvgAttributes {
 }
 
 /**
- * The corners of a head for an arrow, the tip first. It is a shape of its own and not a marker: markers
- * have ids, which clash when two pictures stand in one page.
+ * The corners of a head for an arrow, the tip first. It is a shape of its own and not a marker:
+ * markers have ids, which clash when two pictures stand in one page.
  *
- * @param from - A point on the arrow before its tip; one that is the tip itself gives a head to the right.
+ * @param from - A point on the arrow before its tip; one that is the tip itself gives a head to the
+ *   right.
  * @param length - From the tip to the base; the base is as wide.
  */
 export function arrowHead(from: Point, tip: Point, length: number): readonly Point[] {
@@ -289,8 +301,9 @@ function at({ x, y }: Point): string {
 /**
  * The colours of all pictures, by what they mean. A rule of a picture says `var(--ink)`.
  *
- * Text and signs in any of them but the surfaces, the soft ones and `grid` can be read on a surface: their
- * contrast is at least 4.5 to 1. A soft colour fills what the colour of the same name outlines.
+ * Text and signs in any of them but the surfaces, the soft ones and `grid` can be read on a
+ * surface: their contrast is at least 4.5 to 1. A soft colour fills what the colour of the same
+ * name outlines.
  */
 export const themes = { light: themeColors(0), dark: themeColors(1) };
 
@@ -311,7 +324,8 @@ function themeColors(side: 0 | 1) {
     'bad-soft': palette['fault-wash'][side],
     warn: ['#855600', '#e8b44c'][side] as string,
     'warn-soft': ['#fdf0d2', '#41341a'][side] as string,
-    // Processes have the hues of the network picture, in the same order. Text needs darker shades than lines do.
+    // Processes have the hues of the network picture, in the same order. Text needs darker shades
+    // than lines do.
     'process-1': palette['hue-1-line'][side],
     'process-2': ['#8f6500', '#ffcd57'][side] as string,
     'process-3': palette['hue-3-line'][side],
@@ -329,17 +343,20 @@ export type Colour = keyof (typeof themes)['light'];
 /** One theme, or what the reader's system asks for. */
 export type Theme = keyof typeof themes | 'auto';
 
-/** The CSS rules of a picture: declarations by selector. A key may have commas only between selectors. */
+/**
+ * The CSS rules of a picture: declarations by selector. A key may have commas only between
+ * selectors.
+ */
 export type StyleRules = Readonly<Record<string, string>>;
 
 /**
  * The style sheet of a picture: its colours, and its rules, which apply within the picture only.
  *
- * With `auto` the colours are custom properties. They follow the system. A page that has a switch of its own
- * puts `data-theme="light"` or `"dark"` on an element around the picture; where it shows a file, it names the
- * theme behind it, as in `<img src="chart.svg#dark">`. On paper they are light.
- * With one theme the colours stand in the rules themselves: programs that know no custom properties, such
- * as editors for drawings, show that too.
+ * With `auto` the colours are custom properties. They follow the system. A page that has a switch
+ * of its own puts `data-theme="light"` or `"dark"` on an element around the picture; where it shows
+ * a file, it names the theme behind it, as in `<img src="chart.svg#dark">`. On paper they are
+ * light. With one theme the colours stand in the rules themselves: programs that know no custom
+ * properties, such as editors for drawings, show that too.
  *
  * @param selector - Matches the root of the picture.
  */
@@ -366,7 +383,10 @@ export function styleSheet(
   ].join('\n');
 }
 
-/** A selector for a picture whose theme is chosen by `data-theme` on an ancestor, or by an address such as `chart.svg#dark`. */
+/**
+ * A selector for a picture whose theme is chosen by `data-theme` on an ancestor, or by an address
+ * such as `chart.svg#dark`.
+ */
 function asked(selector: string, theme: keyof typeof themes): string {
   return `:is([data-theme='${theme}'] ${selector}, ${selector}:has(> #${theme}:target))`;
 }

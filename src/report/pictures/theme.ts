@@ -1,4 +1,5 @@
-// The look that the site, the lab and the stories share. Controls are ink; color belongs to the model.
+// The look that the site, the lab and the stories share. Controls are ink; color belongs to the
+// model.
 
 /** The colors by their meaning: one for both themes, or a light and a dark one. */
 export const palette = {
@@ -50,9 +51,11 @@ export const paletteDeclarations = Object.entries<readonly [string, string?]>(pa
   .join(' ');
 
 /**
- * The tokens as CSS. They follow the system, or `data-theme="light"` or `"dark"` on the root element.
+ * The tokens as CSS. They follow the system, or `data-theme="light"` or `"dark"` on the root
+ * element.
  *
- * The classes `h0` (neutral) to `h6` select a hue: `--h` fills, `--hl` strokes and `--hw` is a pale ground.
+ * The classes `h0` (neutral) to `h6` select a hue: `--h` fills, `--hl` strokes and `--hw` is a pale
+ * ground.
  */
 export const tokensCss = `:root { color-scheme: light dark; ${paletteDeclarations}
 --sans: ${fonts.sans}; --mono: ${fonts.mono};
@@ -65,7 +68,10 @@ export const tokensCss = `:root { color-scheme: light dark; ${paletteDeclaration
 ${[0, 1, 2, 3, 4, 5, 6].map((hue) => `.h${hue} { --h: var(--hue-${hue}); --hl: var(--hue-${hue}-line); --hw: var(--hue-${hue}-wash) }`).join('\n')}
 `;
 
-/** The buttons as CSS: `btn` is plain, `btn main` and `btn quiet` are the other two kinds. `big` and `play` are sizes. */
+/**
+ * The buttons as CSS: `btn` is plain, `btn main` and `btn quiet` are the other two kinds. `big` and
+ * `play` are sizes.
+ */
 export const buttonsCss = `.btn { display: inline-flex; align-items: center; justify-content: center; gap: 7px; box-sizing: border-box; min-height: 36px; padding: 0 13px; flex: none; border: 1px solid var(--line); border-radius: var(--radius); background: var(--plate); color: var(--ink); font: 550 var(--small) var(--sans); text-decoration: none; cursor: pointer; transition: border-color var(--quick) }
 .btn:hover { border-color: var(--edge) }
 .btn:disabled { opacity: .45; cursor: default }
@@ -125,7 +131,10 @@ const icons = {
 /** The name of an icon. */
 export type IconName = keyof typeof icons;
 
-/** The attributes of the `path` elements of an icon, for a square of 24 units. They draw in `currentColor`. */
+/**
+ * The attributes of the `path` elements of an icon, for a square of 24 units. They draw in
+ * `currentColor`.
+ */
 export function iconPaths(name: IconName): readonly Readonly<Record<string, string | number>>[] {
   const { line, width = 1.9, area }: Icon = icons[name];
   const round = { stroke: 'currentColor', 'stroke-linecap': 'round', 'stroke-linejoin': 'round' };

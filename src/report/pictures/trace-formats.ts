@@ -31,8 +31,8 @@ export interface TraceFormatDeclaration {
 }
 
 /**
- * Every trace format. `--format`, its help, `--save` and the lab's menu derive from this table. To add a format, add it
- * to {@link TraceFormat} and here.
+ * Every trace format. `--format`, its help, `--save` and the lab's menu derive from this table. To
+ * add a format, add it to {@link TraceFormat} and here.
  */
 export const traceFormats = {
   text: {

@@ -21,7 +21,10 @@ export function auditText(doubt: AuditDoubt): string {
 
 type Doubt<Kind extends AuditDoubt['kind']> = Extract<AuditDoubt, { readonly kind: Kind }>;
 
-/** Returns `always` if the audit covered all steps. Otherwise returns `past` with the extent that was covered, such as "within the bound". */
+/**
+ * Returns `always` if the audit covered all steps. Otherwise returns `past` with the extent that
+ * was covered, such as "within the bound".
+ */
 function tense(extent: AuditExtent, always: string, past: string): string {
   if (extent === 'all') return always;
   if (extent === 'bound') return `${past} within the bound`;

@@ -43,14 +43,18 @@ export interface SummaryOptions extends CheckTextOptions {
   readonly commandFor?: (property: string) => string;
 }
 
-/** A counterexample of up to `fittedStepsMax` steps is shortened until everything fits into `screenLines`. */
+/**
+ * A counterexample of up to `fittedStepsMax` steps is shortened until everything fits into
+ * `screenLines`.
+ */
 const screenLines = 40;
 const fittedStepsMax = 10;
 const foldedStepsMax = 25;
 
 /**
- * What a check established, on one screen: the model, the properties that hold, the known weaknesses, each property that isn't as
- * expected, the counterexample to one of them, and the verdict. `checkText` has everything.
+ * What a check established, on one screen: the model, the properties that hold, the known
+ * weaknesses, each property that isn't as expected, the counterexample to one of them, and the
+ * verdict. `checkText` has everything.
  */
 export function checkSummary(result: ExplainedCheck, options: SummaryOptions): string {
   const { columns, palette, linesAfter = 0 } = options;
@@ -133,7 +137,10 @@ type Lines = (
   detail: Pick<StepTextOptions, 'stepRowsMax' | 'isPictured' | 'isByScene'>,
 ) => readonly string[];
 
-/** The summary with a trace that shows the data of the protocol's looks. Without looks or sentences, the trace shows every field. */
+/**
+ * The summary with a trace that shows the data of the protocol's looks. Without looks or sentences,
+ * the trace shows every field.
+ */
 function picturedText(lines: Lines, { trace, explanation }: Explained<PropertyResult>): string {
   const hasLooks = (explanation?.stateLooks ?? []).length > 0;
   const isPictured = hasLooks && isNarrated(trace!.model);
@@ -147,7 +154,10 @@ function picturedText(lines: Lines, { trace, explanation }: Explained<PropertyRe
 /** A textbook run that takes more lines than this is told scene by scene. */
 const toldLinesMax = 60;
 
-/** A note that the textbook run has other parameters than the checked model, which it needs to show the damage. No lines if they are the same. */
+/**
+ * A note that the textbook run has other parameters than the checked model, which it needs to show
+ * the damage. No lines if they are the same.
+ */
 function sequelLines(
   { model }: ExplainedCheck,
   { trace }: PropertyResult,
@@ -160,7 +170,11 @@ function sequelLines(
   return hang('  ', `To show the damage, the run below has ${changed.join(', ')}.`, columns);
 }
 
-/** The expected violation whose counterexample is shown as the result. Either it is the only property that was asked for, or the chosen options enable its textbook run, as `--pauses 1` does for a lock. */
+/**
+ * The expected violation whose counterexample is shown as the result. Either it is the only
+ * property that was asked for, or the chosen options enable its textbook run, as `--pauses 1` does
+ * for a lock.
+ */
 function askedWeakness({ worst, properties, model: { protocol } }: ExplainedCheck) {
   if (worst?.trace === undefined) return undefined;
   if (properties.length === 1) return worst;
@@ -169,7 +183,10 @@ function askedWeakness({ worst, properties, model: { protocol } }: ExplainedChec
   return protocol.expectationsFor(defaults)[worst.name] === undefined ? worst : undefined;
 }
 
-/** Whether folding leaves so little of a long trace that it takes about a screen, with two rows for each step. */
+/**
+ * Whether folding leaves so little of a long trace that it takes about a screen, with two rows for
+ * each step.
+ */
 function isMostlyFolded(trace: Trace, explanation: TraceExplanation | undefined): boolean {
   if (trace.steps.length <= screenLines) return false;
   const folds = foldsOf(trace, reasonsOf(explanation));

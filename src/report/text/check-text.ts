@@ -51,7 +51,10 @@ export interface CheckTextOptions extends TextOptions {
   readonly seconds: number;
   /** For a single machine: the statement that imports it. */
   readonly machineImport?: string | undefined;
-  /** For a single machine: whether to leave out ignored events, and errors that generated values may have caused. */
+  /**
+   * For a single machine: whether to leave out ignored events, and errors that generated values may
+   * have caused.
+   */
   readonly isBrief?: boolean | undefined;
 }
 
@@ -171,7 +174,10 @@ export function asExpected({ verdict, expected }: PropertyResult): string {
   return isOpen ? '' : ', although a violation was expected';
 }
 
-/** The verdict on a goal, which says "reached" instead of "holds". Undefined for other properties. @internal */
+/**
+ * The verdict on a goal, which says "reached" instead of "holds". Undefined for other properties.
+ * @internal
+ */
 export function reachedText({ kind, verdict, trace }: PropertyResult): string | undefined {
   if (!showsWitness(kind) || trace === undefined || verdict === 'violated') return undefined;
   return `reached in ${counted(trace.steps.length, 'step')}`;
@@ -207,7 +213,10 @@ export const quantifiers: Readonly<Record<PropertyResult['kind'], string>> = {
   ltl: 'in every behavior',
 };
 
-/** The memory per state is only reported from this many states on. With fewer, most of the memory is spare capacity. */
+/**
+ * The memory per state is only reported from this many states on. With fewer, most of the memory is
+ * spare capacity.
+ */
 const statesToShareMin = 100_000;
 
 /** The size of a search, and its cost. */
@@ -255,7 +264,10 @@ function countLines(result: ExplainedCheck, { columns, palette, seconds }: Check
   ];
 }
 
-/** The sequence chart of a violation. A witness gets none: its length is listed with its property, and its chart can be requested. @internal */
+/**
+ * The sequence chart of a violation. A witness gets none: its length is listed with its property,
+ * and its chart can be requested. @internal
+ */
 export function traceLines(
   property: Explained<PropertyResult>,
   options: Omit<TraceTextOptions, 'property'>,
@@ -282,8 +294,8 @@ export function shortestTrap(properties: readonly PropertyResult[]): PropertyRes
 }
 
 /**
- * The run that seems to violate a property, or the path after which its goal can't be reached within the bounds. No lines
- * without one.
+ * The run that seems to violate a property, or the path after which its goal can't be reached
+ * within the bounds. No lines without one.
  */
 export function trapLines(
   { name, cutOff, unconfirmed }: PropertyResult,
@@ -320,11 +332,16 @@ function roundText({ start, steps, rising }: Livelock, end: number): string {
 export interface CoverageText {
   readonly text: string;
   readonly tint: Tint;
-  /** Whether the text is a pass and its scope, and says nothing else except that violations were expected. */
+  /**
+   * Whether the text is a pass and its scope, and says nothing else except that violations were
+   * expected.
+   */
   readonly isPlain: boolean;
 }
 
-/** Says in plain words what a verdict rests on: which runs were covered, and which were left out. */
+/**
+ * Says in plain words what a verdict rests on: which runs were covered, and which were left out.
+ */
 export function completenessText(result: ExplainedCheck): CoverageText {
   const { verdict, ending } = result;
   const condition = conditionText(result);
@@ -342,7 +359,10 @@ export function completenessText(result: ExplainedCheck): CoverageText {
   };
 }
 
-/** What follows "holds", unless the search has simply visited every state, or no property has a scope. */
+/**
+ * What follows "holds", unless the search has simply visited every state, or no property has a
+ * scope.
+ */
 export function extentText(result: ExplainedCheck): string | undefined {
   const { verdict, properties, skipsMoments, constrainedStates } = result;
   if (verdict === 'holds in bounds') return commonScope(result) && ` ${scopeText(result)}`;
@@ -352,7 +372,8 @@ export function extentText(result: ExplainedCheck): string | undefined {
 }
 
 /**
- * Explains what a search with symmetry merged and doesn't decide, or what made a symbolic search slow.
+ * Explains what a search with symmetry merged and doesn't decide, or what made a symbolic search
+ * slow.
  *
  * @returns Undefined for any other search.
  */
@@ -383,7 +404,10 @@ export function obsoleteText({ obsolete, isExplored }: ExplainedCheck): string |
   return `The search dropped obsolete messages (${grouped(obsolete.messages)} different), and verified that they have no effect.`;
 }
 
-/** What the search with aging timestamps has established, and what it assumes. Undefined unless the scope of a verdict relies on that search. */
+/**
+ * What the search with aging timestamps has established, and what it assumes. Undefined unless the
+ * scope of a verdict relies on that search.
+ */
 function agingText({ aging, model, properties }: ExplainedCheck): string | undefined {
   const isSampled = properties.some(({ scope }) => scope?.grid?.sampledAfterMs !== undefined);
   if (aging === undefined || !isSampled) return undefined;
@@ -402,7 +426,8 @@ const tints: Readonly<Record<ExplainedCheck['verdict'], Tint>> = {
 };
 
 /**
- * A verdict without an unexpected violation. It names the known weaknesses, and is only about them if no other property is left.
+ * A verdict without an unexpected violation. It names the known weaknesses, and is only about them
+ * if no other property is left.
  *
  * @param verdict - The words for the other properties, such as `Holds`.
  * @param where - What was covered, such as ` with up to 1 fault`.
@@ -486,7 +511,10 @@ function limitText(ending: EarlyEnding, limited = 'the number of states'): strin
   return `The limit on ${ending === 'bytesMax' ? 'memory' : limited} was reached`;
 }
 
-/** The text for a check that found every state, but was stopped while it checked liveness or compared merged states. */
+/**
+ * The text for a check that found every state, but was stopped while it checked liveness or
+ * compared merged states.
+ */
 function undecidedText(result: ExplainedCheck): string {
   if (result.ending === 'stopped')
     return `${completeText(result)} The check stopped at a violation.`;
@@ -537,7 +565,9 @@ export interface LevelsTextOptions extends TextOptions {
   readonly seconds: number;
 }
 
-/** Writes the report of fault levels that are already explained. The public `levelsText` calls it. */
+/**
+ * Writes the report of fault levels that are already explained. The public `levelsText` calls it.
+ */
 export function wordLevels(levels: ExplainedLevels, options: LevelsTextOptions): string {
   const sections = [
     headLines(levels, options),

@@ -21,8 +21,8 @@ const manyText = '10 000+';
 type Line = (name: string, cells: readonly string[]) => string;
 
 /**
- * A table of the states and transitions of a protocol, and where each was visited. The ones that only a check has
- * reached so far come first.
+ * A table of the states and transitions of a protocol, and where each was visited. The ones that
+ * only a check has reached so far come first.
  */
 export function coverageText(overview: CoverageOverview, options: TextOptions): string {
   const { localStates, model } = overview;

@@ -3,13 +3,19 @@ import { counted } from '../text-layout.ts';
 import { boundText, budgetsText, type Bounded } from './growth-text.ts';
 import { commonScope, scopeText } from './scope-text.ts';
 
-/** The fields that the texts about a covering search need. Both a result and its JSON form have them. */
+/**
+ * The fields that the texts about a covering search need. Both a result and its JSON form have
+ * them.
+ */
 interface Covered extends Pick<SearchResult, 'covering' | 'distinctStates'> {
   readonly model: Pick<SearchResult['model'], 'network'>;
   readonly properties: readonly Pick<PropertyResult, 'name' | 'copiesMax' | 'scope' | 'verdict'>[];
 }
 
-/** What follows "holds" after a covering search. Empty after any other, and if the network counts equal messages as one. */
+/**
+ * What follows "holds" after a covering search. Empty after any other, and if the network counts
+ * equal messages as one.
+ */
 export function coveredText({ covering, model }: Pick<Covered, 'covering' | 'model'>): string {
   if (covering === undefined) return '';
   return model.network.order !== 'set' || covering.keepsMessages
@@ -17,7 +23,10 @@ export function coveredText({ covering, model }: Pick<Covered, 'covering' | 'mod
     : '';
 }
 
-/** What follows "holds in bounds" if some of these properties were checked with a bound on copies. Otherwise empty. */
+/**
+ * What follows "holds in bounds" if some of these properties were checked with a bound on copies.
+ * Otherwise empty.
+ */
 export function copiesText(properties: Covered['properties']): string {
   const bound = Math.min(...properties.map(({ copiesMax = Infinity }) => copiesMax));
   if (bound === Infinity) return '';
@@ -47,7 +56,10 @@ export function coveringEndingText(
   return `${hasOthers ? 'Safety was checked' : 'The charts were run'}${repeats}${within && `,${within}`}.`;
 }
 
-/** Which moments, how many repeated messages and which runs a check covers, in sentences. Undefined if it has visited every state. */
+/**
+ * Which moments, how many repeated messages and which runs a check covers, in sentences. Undefined
+ * if it has visited every state.
+ */
 export function repeatsText(result: Omit<Covered, 'distinctStates'> & Bounded): string | undefined {
   const bounded = result.properties.filter(({ copiesMax }) => copiesMax !== undefined);
   const covered = coveredText(result);

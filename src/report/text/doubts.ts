@@ -8,8 +8,8 @@ import { keepsGrowingText } from './growth-text.ts';
 /** A doubt in words, as `--json` has it. */
 export interface WordedDoubt {
   /**
-   * `vacuous`: a property can't fail. `empty`: little was checked. `condition`: the verdict relies on an unverified
-   * assumption. `unexplored`: the search left something out.
+   * `vacuous`: a property can't fail. `empty`: little was checked. `condition`: the verdict relies
+   * on an unverified assumption. `unexplored`: the search left something out.
    */
   readonly kind: DoubtGroup;
   /** One or more sentences. */
@@ -19,7 +19,8 @@ export interface WordedDoubt {
 /**
  * The groups of doubts, in the order in which they are told.
  *
- * - `vacuous`: a property or monitor may not have been able to fail, a role got no stimuli, or a chart misreads a reply.
+ * - `vacuous`: a property or monitor may not have been able to fail, a role got no stimuli, or a
+ *   chart misreads a reply.
  * - `empty`: the verdict doesn't rest on something that its reader takes for granted.
  * - `condition`: the verdict assumes something, or a mutation isn't caught.
  * - `unexplored`: the search left out some behaviors.
@@ -221,7 +222,10 @@ export function withVacuityText(verdict: string, result: Doubted): string {
   return `${verdict}, but ${texts.join(' ').replace(/^The/, 'the')}`;
 }
 
-/** What follows the word of a verdict: a mutation that is not caught, and what was assumed. Empty if there is nothing. */
+/**
+ * What follows the word of a verdict: a mutation that is not caught, and what was assumed. Empty if
+ * there is nothing.
+ */
 export function conditionText(result: Doubted): string {
   const missed = doubtsOf(result, 'uncaught mutation').map((doubt) => `: ${doubtText(doubt)}`);
   const conditions = doubtsOf(result, 'assumed', 'uncompared').map(doubtText);

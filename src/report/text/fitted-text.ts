@@ -9,7 +9,10 @@ import { rankedFields } from '../step-description.ts';
 
 /** What a property read at the end of a trace. A shortened text keeps these parts. */
 export interface PropertyFocus {
-  /** Whether it read a field of a message, such as `term=2`, or a key or value of a context that looks like it. */
+  /**
+   * Whether it read a field of a message, such as `term=2`, or a key or value of a context that
+   * looks like it.
+   */
   readonly hasField: (type: string, field: string) => boolean;
   /** Whether it asked for a state in this region of a process, such as `job.working`. */
   readonly hasRegion: (process: string, region: string) => boolean;
@@ -26,7 +29,8 @@ export function focusOn(reads: readonly DataRead[], end: StateRecord): PropertyF
   const types = ofKind('messages');
   const states = ofKind('state');
   const fields = new Set(keys.flatMap((read) => fieldTexts(valueRead(read, end), read.name)));
-  // A word that appears under another field name is probably the same value. Equal numbers are often a coincidence.
+  // A word that appears under another field name is probably the same value. Equal numbers are
+  // often a coincidence.
   const wordsIn = (field: string) => field.slice(field.indexOf('=')).match(/[a-z_][\w-]*/gi) ?? [];
   const words = new Set([...fields].flatMap(wordsIn));
   for (const word of ['true', 'false', 'null']) words.delete(word);
@@ -58,7 +62,10 @@ export interface FittedMessage {
   readonly isTelling: boolean;
 }
 
-/** The text of a step on a message in at most `width` columns, with the fields that matter most: `put(…value=7)`. */
+/**
+ * The text of a step on a message in at most `width` columns, with the fields that matter most:
+ * `put(…value=7)`.
+ */
 export function fittedMessage(
   step: TakenStep,
   whole: string,
@@ -90,8 +97,8 @@ interface RegionRanks {
 }
 
 /**
- * A state of a chart in at most `width` columns. It keeps the regions that the property read, then those that changed last,
- * and of a nested state the innermost name: `…running`.
+ * A state of a chart in at most `width` columns. It keeps the regions that the property read, then
+ * those that changed last, and of a nested state the innermost name: `…running`.
  */
 export function fittedStateText(
   state: unknown,

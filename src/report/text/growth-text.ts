@@ -25,7 +25,10 @@ export function budgetsText(budgets: Budgets): string {
   return onOneLine(`with up to ${parts.join(' and ')}`);
 }
 
-/** The option of the command that sets some budgets, for a protocol with these parameters: `--budget writer.begin=4`. */
+/**
+ * The option of the command that sets some budgets, for a protocol with these parameters:
+ * `--budget writer.begin=4`.
+ */
 export function budgetOptionText(budgets: readonly SourceBudget[], parameters: object): string {
   const flag = Object.hasOwn(parameters, 'budget') ? '--option:budget' : '--budget';
   const values = budgets.map(({ role, name, max }) => `${role}.${name}=${max}`);
@@ -50,7 +53,10 @@ function longerRunsText(result: Bounded): string {
   return `There are longer runs, because ${keepsGrowingText(growing.what)}.${climbedText(result)}`;
 }
 
-/** A sentence, with a leading space, about the highest values that growing numbers reached. Empty if none got high. */
+/**
+ * A sentence, with a leading space, about the highest values that growing numbers reached. Empty if
+ * none got high.
+ */
 export function climbedText({ climbed = [] }: Bounded): string {
   return climbed.length === 0 ? '' : ` Random runs took ${valuesText(climbed)}.`;
 }
@@ -88,7 +94,10 @@ export function keepsGrowingText(what: string): string {
   return onOneLine(`${quoted(what)} keeps growing`);
 }
 
-/** Lines about the values that kept growing until a check was cut short. Empty if nothing grew, or if the verdict names them. */
+/**
+ * Lines about the values that kept growing until a check was cut short. Empty if nothing grew, or
+ * if the verdict names them.
+ */
 export function growthLines(
   { growth, bound, model }: ExplainedCheck,
   columns: number,

@@ -1,4 +1,7 @@
-/** What the model of a result leaves out: the untried faults, and what its protocol declares in `limits`. */
+/**
+ * What the model of a result leaves out: the untried faults, and what its protocol declares in
+ * `limits`.
+ */
 import type { ExplainedCheck } from '../../check/explain.ts';
 import {
   allFaultKinds,
@@ -64,7 +67,10 @@ function gapsIn(model: Model): readonly (string | false)[] {
   ];
 }
 
-/** Whether a size gives a different model that includes the faults and options of this model. Other numbers aren't compared, because only the protocol knows which values are stronger. */
+/**
+ * Whether a size gives a different model that includes the faults and options of this model. Other
+ * numbers aren't compared, because only the protocol knows which values are stronger.
+ */
 function isCoveredBy(size: string, model: Model): boolean {
   let other: Model;
   try {

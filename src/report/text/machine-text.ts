@@ -106,7 +106,8 @@ export function findingLines(
 }
 
 /**
- * The number of problems, or what was checked if there are none; and how much of the machine was reached, if not all.
+ * The number of problems, or what was checked if there are none; and how much of the machine was
+ * reached, if not all.
  *
  * @param states - The number of distinct states.
  */
@@ -324,7 +325,10 @@ function mayThrowLines(
   return [{ text: `may throw, depending on payloads: ${names(steps)}` }];
 }
 
-/** The maximum number of hints. It doesn't shrink to fit the screen, because any hint may be the one that matters. */
+/**
+ * The maximum number of hints. It doesn't shrink to fit the screen, because any hint may be the one
+ * that matters.
+ */
 const hintsMax = 8;
 
 function hintTexts(found: readonly MachineFinding[]): readonly string[] {
@@ -368,7 +372,10 @@ function errorText({ kind, state, names, detail, place }: MachineFinding): strin
   return `${when}: ${detail}${place === undefined ? '' : ` (${place})`}`;
 }
 
-/** Names an actor whose failure is a finding. An unnamed actor's id already contains its state, so the state isn't repeated. */
+/**
+ * Names an actor whose failure is a finding. An unnamed actor's id already contains its state, so
+ * the state isn't repeated.
+ */
 function failureText({ state, names: [actor = ''] }: MachineFinding): string {
   return actor.endsWith(` in ${state}`) ? actor : `${actor} in ${state}`;
 }
@@ -436,7 +443,8 @@ function questionLines(
 ): readonly string[] {
   const name = /^import \{? ?(\w+)/.exec(machineImport ?? '')?.[1];
   const { question } = machine ?? {};
-  // Only the author knows which states are wrong. Even a stuck state may be a successful end that isn't marked as final.
+  // Only the author knows which states are wrong. Even a stuck state may be a successful end that
+  // isn't marked as final.
   const state = question?.state ?? '<state>';
   if (name === undefined) return [];
   const text = (one: unknown) => (typeof one === 'string' ? `'${one}'` : String(one));

@@ -17,14 +17,19 @@ import type { Model } from '../../protocol/model.ts';
 import { counted } from '../text-layout.ts';
 import { ticksText } from '../step-words.ts';
 
-/** The parameters of a model, such as `participants = 3, votes = true`. Empty without parameters. */
+/**
+ * The parameters of a model, such as `participants = 3, votes = true`. Empty without parameters.
+ */
 export function parametersText({ parameters }: Model): string {
   return Object.entries(parameters)
     .map(([name, value]) => `${name} = ${value}`)
     .join(', ');
 }
 
-/** The parameters for the heading of a picture: those that are in effect and differ from their defaults. */
+/**
+ * The parameters for the heading of a picture: those that are in effect and differ from their
+ * defaults.
+ */
 export function chosenParametersText(model: Model): string {
   const chosen = Object.entries(model.parameters).filter(
     ([name, value]) => value !== model.protocol.parameters[name]?.default,
@@ -32,7 +37,10 @@ export function chosenParametersText(model: Model): string {
   return effectiveParametersText(model, chosen);
 }
 
-/** The parameters without the limits on faults that a mutation or an option such as `--loss 1` has replaced. */
+/**
+ * The parameters without the limits on faults that a mutation or an option such as `--loss 1` has
+ * replaced.
+ */
 export function effectiveParametersText(
   model: Model,
   listed = Object.entries(model.parameters),
@@ -46,7 +54,8 @@ export function effectiveParametersText(
     allFaultKinds.some((kind) => {
       const limitWith = (given: number) => limitOf(budgetOf(declaredWith(name, given), kind));
       if (limitOf(budgetOf(model, kind)) === value || limitWith(value) !== value) return false;
-      // The parameter and the limit may be equal by chance, so test whether the limit follows a change of the parameter.
+      // The parameter and the limit may be equal by chance, so test whether the limit follows a
+      // change of the parameter.
       return limitWith(value + 1) === value + 1;
     });
   const effective = listed.filter(
@@ -56,8 +65,9 @@ export function effectiveParametersText(
 }
 
 /**
- * Describes the network and the faults where they are not those that the protocol declares for these parameters: a
- * mutation or an option such as `--loss 1` has changed them, and the parameters don't say so.
+ * Describes the network and the faults where they are not those that the protocol declares for
+ * these parameters: a mutation or an option such as `--loss 1` has changed them, and the parameters
+ * don't say so.
  */
 export function changedFaultTexts(model: Model): readonly string[] {
   const { protocol, parameters } = model;
@@ -71,7 +81,10 @@ export function changedFaultTexts(model: Model): readonly string[] {
   return textsOf(model).filter((text) => !declared.includes(text));
 }
 
-/** What a reader must know about the faults of a model: those that add nothing or spare processes, the spec's own note, and the skipped properties. */
+/**
+ * What a reader must know about the faults of a model: those that add nothing or spare processes,
+ * the spec's own note, and the skipped properties.
+ */
 export function modelNotes(model: Model): readonly string[] {
   const { protocol, parameters, network, faults, included = [] } = model;
   const own = protocol.faultNoteFor?.(parameters, { network, faults });
@@ -83,7 +96,10 @@ export function modelNotes(model: Model): readonly string[] {
   ];
 }
 
-/** Names the processes that a fault spares. An option that allows a fault keeps the protocol's scope for it, which the user may not know. */
+/**
+ * Names the processes that a fault spares. An option that allows a fault keeps the protocol's scope
+ * for it, which the user may not know.
+ */
 function sparedTexts(model: Model): readonly string[] {
   const { protocol, parameters, network, processes, mutation } = model;
   if (protocol.mutations[mutation ?? '']?.faults !== undefined) return [];
@@ -125,7 +141,10 @@ export function networkText(network: Network): string {
   return `${orders[order]}; ${faults.length === 0 ? reliable : faults.join(', ')}.${waits}`;
 }
 
-/** Describes the connections, the other faults and the timing, with one sentence for each declaration. */
+/**
+ * Describes the connections, the other faults and the timing, with one sentence for each
+ * declaration.
+ */
 export function failureTexts(model: Model): readonly string[] {
   const { network } = model;
   const { total, partition } = model.faults;

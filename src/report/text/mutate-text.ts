@@ -45,7 +45,9 @@ interface Options extends MutateTextOptions {
   readonly explanations: ReadonlyMap<Trace, TraceExplanation>;
 }
 
-/** Writes the report of `mutate` from explained counterexamples. The public `mutateText` calls it. */
+/**
+ * Writes the report of `mutate` from explained counterexamples. The public `mutateText` calls it.
+ */
 export function wordMutants(result: MutateResult, options: Options): string {
   const { columns, palette, hasEntries = false } = options;
   const headline = wrap(onOneLine(headlineOf(result)), columns).map(palette.strong);
@@ -91,7 +93,8 @@ export function wordMutants(result: MutateResult, options: Options): string {
     ...open.slice(1).map(linesOf),
     stallingLines(stalling, result, options),
     notes,
-    // The headline is repeated at the end, because a long list pushes the first line off the screen.
+    // The headline is repeated at the end, because a long list pushes the first line off the
+    // screen.
     result.mutants.length > 20 && result.original?.ending === 'complete' ? headline : [],
   ]);
 }
@@ -100,7 +103,10 @@ function unreachedIn({ outcome }: MutantResult): readonly Milestone[] {
   return outcome.kind === 'unnoticed' ? (outcome.unreached ?? []) : [];
 }
 
-/** The survivors that only stop progress, in as few groups as a greedy choice finds: each with a property that catches it. */
+/**
+ * The survivors that only stop progress, in as few groups as a greedy choice finds: each with a
+ * property that catches it.
+ */
 function stallingLines(
   mutants: readonly MutantResult[],
   result: MutateResult,
@@ -227,7 +233,10 @@ function traceLines({ outcome }: MutantResult, options: Options): readonly strin
   return wordTrace(outcome.trace, { ...options, property, isBrief: true }, explanation).split('\n');
 }
 
-/** The run in which a mutant differs from the original, and what each of the two does in its last step. */
+/**
+ * The run in which a mutant differs from the original, and what each of the two does in its last
+ * step.
+ */
 function differenceLines({ original, mutant }: Difference, options: Options) {
   const { columns, palette, hasEntries = false, isVerbose = hasEntries } = options;
   const glyphs = glyphsFor(options.unicode);
@@ -280,7 +289,10 @@ function monitorsOf(original: Trace, mutant: Trace): readonly string[] {
     .map(({ id }) => `the monitor ${id} gets other data`);
 }
 
-/** Whether the mutants were compared with the original in only some of the timed runs in which the zone search checked their properties. */
+/**
+ * Whether the mutants were compared with the original in only some of the timed runs in which the
+ * zone search checked their properties.
+ */
 function isSampled({
   model,
   original,

@@ -1,4 +1,7 @@
-/** The end of the report for a verdict that is `unknown` only because the user hasn't accepted its bound. */
+/**
+ * The end of the report for a verdict that is `unknown` only because the user hasn't accepted its
+ * bound.
+ */
 import type { ExplainedCheck } from '../../check/explain.ts';
 import type { BoundOffer } from '../../check/offer.ts';
 import { onOneLine, shellWord, wrap, type TextOptions } from '../text-layout.ts';
@@ -13,7 +16,9 @@ export function offeredVerdictText(result: ExplainedCheck, { scope }: BoundOffer
   );
 }
 
-/** How to accept the bound. The code and the options each have a line of their own, to be pasted. */
+/**
+ * How to accept the bound. The code and the options each have a line of their own, to be pasted.
+ */
 export function acceptLines(
   offer: BoundOffer | undefined,
   { columns, palette }: Pick<TextOptions, 'columns' | 'palette'>,

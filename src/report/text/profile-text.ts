@@ -69,7 +69,9 @@ function idleLines(
   ];
 }
 
-/** Names the parts of the state with the most values, if a check was cut short and has no profile. */
+/**
+ * Names the parts of the state with the most values, if a check was cut short and has no profile.
+ */
 export function largestLines(
   { largest = [], profile, model }: ExplainedCheck,
   columns: number,
@@ -77,7 +79,10 @@ export function largestLines(
   return profile === undefined ? mostValuesLines(largest, model.protocol, columns) : [];
 }
 
-/** Names parts of the state with their numbers of values, and the option that tells more. No lines without any. */
+/**
+ * Names parts of the state with their numbers of values, and the option that tells more. No lines
+ * without any.
+ */
 export function mostValuesLines(
   largest: readonly ValueCount[],
   { parameters }: Protocol,

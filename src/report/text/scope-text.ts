@@ -12,14 +12,20 @@ import {
   type Bounded,
 } from './growth-text.ts';
 
-/** The fields that the texts about a verdict's scope need. Both a result and its JSON form have them. */
+/**
+ * The fields that the texts about a verdict's scope need. Both a result and its JSON form have
+ * them.
+ */
 interface Scoped extends Pick<Bounded, 'bound'> {
   readonly zones?: ExplainedCheck['zones'];
   readonly model?: Partial<Pick<ExplainedCheck['model'], 'time' | 'network'>>;
   readonly properties: readonly Pick<PropertyResult, 'scope' | 'verdict'>[];
 }
 
-/** The runs that were covered for all properties that have a bound, declared or offered. Undefined if none has. */
+/**
+ * The runs that were covered for all properties that have a bound, declared or offered. Undefined
+ * if none has.
+ */
 export function commonScope({ properties }: Scoped): Scope | undefined {
   const scopes = properties.flatMap(({ verdict, scope }) =>
     (verdict === 'holds in bounds' || verdict === 'unknown') && scope !== undefined ? scope : [],
@@ -27,7 +33,10 @@ export function commonScope({ properties }: Scoped): Scope | undefined {
   return scopes.length === 0 ? undefined : scopes.reduce(intersectScopes);
 }
 
-/** What follows "holds", such as `at every 125 ms of the first 10 minutes`. The caller words a limit on faults. */
+/**
+ * What follows "holds", such as `at every 125 ms of the first 10 minutes`. The caller words a limit
+ * on faults.
+ */
 export function scopeText(result: Scoped, scope = commonScope(result) ?? {}): string {
   const { grid, budgets, events, depth, copies, constraint } = scope;
   const { bound } = result;
@@ -90,7 +99,8 @@ function ofBudgets(result: ExplainedCheck, scope: Scope): Advice | undefined {
   const { model, bound } = result;
   if (scope.budgets === undefined || bound !== undefined) return undefined;
   const pass = `pass ${higherBudgetsText(scope.budgets, model.parameters)}`;
-  // The result doesn't tell which of several limits has cut off a run, so the advice names them all.
+  // The result doesn't tell which of several limits has cut off a run, so the advice names them
+  // all.
   const [, otherStep] = ofOwnBound(result, scope) ?? [];
   return otherStep === undefined
     ? ['there are runs with more work', pass]

@@ -52,9 +52,10 @@ const briefRowsMax = 2;
 /**
  * Draws a trace as a message sequence chart, with a lane for each process and time running down.
  *
- * Steps are numbered. A delivery is an arrow. Other steps are on the lane of their process, or on a line across all
- * lanes. Below a step are the new chart state in brackets, the changes of the context, and the messages that it sends. The
- * lane of a crashed process is dotted. The last line shows the final states. Idle rounds are folded, and the middle of a long trace is omitted.
+ * Steps are numbered. A delivery is an arrow. Other steps are on the lane of their process, or on a
+ * line across all lanes. Below a step are the new chart state in brackets, the changes of the
+ * context, and the messages that it sends. The lane of a crashed process is dotted. The last line
+ * shows the final states. Idle rounds are folded, and the middle of a long trace is omitted.
  *
  * @param focus - What shortened texts keep.
  * @returns Undefined if the chart does not fit the columns.
@@ -230,8 +231,9 @@ function stepRows(chart: Chart, step: TakenStep, number: number, isLast: boolean
 }
 
 /**
- * A step with the type of its message, the changes of its look, and the plain values that the property read. The state of a
- * monitor is left out, because it would read as the state of the process.
+ * A step with the type of its message, the changes of its look, and the plain values that the
+ * property read. The state of a monitor is left out, because it would read as the state of the
+ * process.
  */
 function pictured(
   { reasons = reasonsOf(), glyphs }: Chart,
@@ -262,7 +264,10 @@ function pictured(
   };
 }
 
-/** Divides effects into rows. An effect that doesn't fit is left out, unless it is a reason for the verdict. */
+/**
+ * Divides effects into rows. An effect that doesn't fit is left out, unless it is a reason for the
+ * verdict.
+ */
 function inRows<Effect extends StepEffectText>(
   effects: readonly Effect[],
   { columns, numberWidth, isPictured }: Chart,
@@ -330,7 +335,8 @@ function actionRows(chart: Chart, step: TakenStep, text: string): readonly Row[]
     });
   }
   if (step.taken.command !== undefined) {
-    // The text of a server's command may cover other lanes, because it is short and needs all of its words.
+    // The text of a server's command may cover other lanes, because it is short and needs all of
+    // its words.
     const widthMin = chart.columns;
     return arrowRows(chart, state, arrowFor(chart, step, action), { text, tint, widthMin });
   }
@@ -578,7 +584,10 @@ function arrowRows(
   return [row];
 }
 
-/** The text of a message above its arrow. No rows if it needs more than there is space for, and its short form will do. */
+/**
+ * The text of a message above its arrow. No rows if it needs more than there is space for, and its
+ * short form will do.
+ */
 function rowsAbove(
   chart: Chart,
   state: StateRecord,
@@ -615,7 +624,10 @@ function everywhereRows(
   return [row];
 }
 
-/** Draws a step of one process as a symbol on its lane with a text beside it, to the right if it fits. */
+/**
+ * Draws a step of one process as a symbol on its lane with a text beside it, to the right if it
+ * fits.
+ */
 function eventRows(
   chart: Chart,
   state: StateRecord,

@@ -45,7 +45,10 @@ function stepLines(
   ];
 }
 
-/** Describes a whole state: processes with context and timers, monitors, messages in flight, and the partition. */
+/**
+ * Describes a whole state: processes with context and timers, monitors, messages in flight, and the
+ * partition.
+ */
 export function wholeStateText(state: StateRecord, options: TextOptions, model?: Model): string {
   const { columns, palette } = options;
   const owners = [

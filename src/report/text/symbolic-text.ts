@@ -39,7 +39,9 @@ export function symbolicEndingText(result: Omit<SearchResult, 'isBounded'>): str
     : `${what} after at least ${states}. The symbolic search decides properties only when it has all states.`;
 }
 
-/** The properties that took long in a symbolic search, and what helps. Undefined if there are none. */
+/**
+ * The properties that took long in a symbolic search, and what helps. Undefined if there are none.
+ */
 export function costlyText(symbolic: SymbolicResult | undefined): string | undefined {
   if (symbolic === undefined || symbolic.costly.length === 0) return undefined;
   const named = symbolic.costly.map(({ property, runs }) => `${property} (${grouped(runs)} runs)`);

@@ -51,7 +51,10 @@ import { mistakeText } from '../mistake-text.ts';
 
 /** How to print a trace. */
 export interface TraceTextOptions extends StepTextOptions {
-  /** The property that the trace violates or witnesses, for the last line. Can be a `PropertyResult`. */
+  /**
+   * The property that the trace violates or witnesses, for the last line. Can be a
+   * `PropertyResult`.
+   */
   readonly property?: TraceProperty | undefined;
 }
 
@@ -128,7 +131,10 @@ function sceneLines(trace: Trace, { scenes }: ToldRun, options: TraceTextOptions
   });
 }
 
-/** The messages, the cycle and the data at the end. The scenes of a textbook run say what matters about messages and data. */
+/**
+ * The messages, the cycle and the data at the end. The scenes of a textbook run say what matters
+ * about messages and data.
+ */
 function endLines(trace: Trace, explanation: TraceExplanation, options: TraceTextOptions) {
   if (options.isPictured && explanation.told) return cycleLines(trace, options);
   return [
@@ -138,7 +144,10 @@ function endLines(trace: Trace, explanation: TraceExplanation, options: TraceTex
   ];
 }
 
-/** The initial values of the lists and records that the property read and that the steps change. The steps show only changes inside them. A value whose entries all start equal is left out. */
+/**
+ * The initial values of the lists and records that the property read and that the steps change. The
+ * steps show only changes inside them. A value whose entries all start equal is left out.
+ */
 function initialDataLines(trace: Trace, reads: readonly DataRead[], options: TraceTextOptions) {
   const { columns, palette, isBrief = false } = options;
   const { stepRowsMax = isBrief ? briefReadLinesMax : Infinity } = options;
@@ -211,7 +220,8 @@ function inFlightLines(trace: Trace, options: TraceTextOptions) {
   const { columns, unicode, palette, isBrief = false, stepRowsMax = Infinity } = options;
   const end = endOf(trace);
   const keeps = end.model.network.delivery === 'keeps';
-  // A network that keeps delivered messages holds many broadcasts that don't matter, so a brief text lists none.
+  // A network that keeps delivered messages holds many broadcasts that don't matter, so a brief
+  // text lists none.
   if (keeps && isBrief) return [];
   const received = new Set(keeps ? end.path.map(({ traffic }) => traffic.received?.key) : []);
   const left = end.state.messages.filter(
@@ -249,12 +259,18 @@ function inFlightTexts(messages: readonly Envelope[], arrow: string): readonly s
   });
 }
 
-/** In a brief text, the lines for the values that a property read, and the columns for each value without and with quotes. */
+/**
+ * In a brief text, the lines for the values that a property read, and the columns for each value
+ * without and with quotes.
+ */
 const briefReadLinesMax = 6;
 const briefValueWidth = 240;
 const briefQuotedWidth = 80;
 
-/** The data that the property read at the end, as one sentence for a picture. Empty if it read only the states of charts. */
+/**
+ * The data that the property read at the end, as one sentence for a picture. Empty if it read only
+ * the states of charts.
+ */
 export function readSentence(
   trace: Trace,
   property: TraceProperty | undefined,
@@ -271,7 +287,10 @@ export function readSentence(
   return readLines(trace, explanation, options).join('');
 }
 
-/** The data that the property read at the end. The states of the charts are in the last row of the sequence chart. */
+/**
+ * The data that the property read at the end. The states of the charts are in the last row of the
+ * sequence chart.
+ */
 function readLines(
   trace: Trace,
   explanation: TraceExplanation,
@@ -285,7 +304,8 @@ function readLines(
   const glyphs = glyphsFor(options.unicode);
   const states = [trace.start, ...trace.steps.map(({ state }) => state)];
   const shown = states.slice(hasTrait(property, 'readsStep') ? -2 : -1);
-  // The list of messages in flight omits fields, so it shows all that a property read only if no message has fields.
+  // The list of messages in flight omits fields, so it shows all that a property read only if no
+  // message has fields.
   const hasFields = ({ type, from, to, ...fields }: Envelope) => Object.keys(fields).length > 0;
   const isListed = !shown.some(({ messages }) => messages.some(hasFields));
   const reads = asked.filter(
@@ -318,8 +338,9 @@ function readLines(
 }
 
 /**
- * First the data that the last step has changed, then other data of the process that took it, then the rest. Within each
- * group, later reads come first, because a property usually returns at the value that violates it.
+ * First the data that the last step has changed, then other data of the process that took it, then
+ * the rest. Within each group, later reads come first, because a property usually returns at the
+ * value that violates it.
  */
 function culpritsFirst(reads: readonly DataRead[], trace: Trace, glyphs: Glyphs) {
   const { start, steps } = trace;
@@ -417,8 +438,8 @@ function findingText(kind: TraceProperty['kind'], steps: number): string {
 const gap = 3;
 
 /**
- * Prints a trace beside the steps of an abstract protocol. After the step that the abstract protocol does not allow, it
- * lists the allowed ones. The middle of a long trace is omitted.
+ * Prints a trace beside the steps of an abstract protocol. After the step that the abstract
+ * protocol does not allow, it lists the allowed ones. The middle of a long trace is omitted.
  */
 export function refinementLines(
   trace: Trace,

@@ -56,7 +56,9 @@ export function unsuitedText({ searches, model, growth }: ExplainedCheck): strin
 /** Up to this many properties of one search are named. */
 const namedMax = 4;
 
-/** A sentence for each search that has decided properties. The one that has decided most comes last. */
+/**
+ * A sentence for each search that has decided properties. The one that has decided most comes last.
+ */
 export function decidedTexts({ searches = [], properties }: Turns): readonly string[] {
   const deciders = searches
     .filter(({ decided }) => decided.length > 0)

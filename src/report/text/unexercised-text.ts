@@ -12,7 +12,9 @@ interface NeverOptions {
 }
 
 /**
- * What a check never exercised, in one sentence: `Unexercised: participant: state prepared, …`. Mere consequences are left out, such as a transition from a state that is never entered, or for a message that never comes.
+ * What a check never exercised, in one sentence: `Unexercised: participant: state prepared, …`.
+ * Mere consequences are left out, such as a transition from a state that is never entered, or for a
+ * message that never comes.
  *
  * @returns undefined when there is nothing to say.
  */
@@ -43,8 +45,8 @@ function mayBeMisspelled({ kind }: CoverageItem): boolean {
 const ignoredMax = 4;
 
 /**
- * The messages that a role received in states without a transition for them: `Ignored: participant: commit in
- * aborted.`
+ * The messages that a role received in states without a transition for them:
+ * `Ignored: participant: commit in aborted.`
  *
  * @returns undefined when there are none.
  */

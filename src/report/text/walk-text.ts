@@ -44,7 +44,9 @@ export function wordWalks(result: ExplainedWalks, options: WalkTextOptions): str
   return sectionsText(sections);
 }
 
-/** The verdict in words. Walks can find violations, but cannot prove that a property always holds. */
+/**
+ * The verdict in words. Walks can find violations, but cannot prove that a property always holds.
+ */
 function verdictWords(property: WalkedProperty, { live }: ExplainedWalks): string {
   const { name, kind, verdict, why, trace, behaviors } = property;
   if (why !== undefined) return `${verdict}: ${why}`;

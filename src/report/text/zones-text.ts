@@ -1,7 +1,9 @@
 import type { SearchResult } from '../../engine/verdict/verdict.ts';
 import { onOneLine } from '../text-layout.ts';
 
-/** The fields that the texts about the zone search need. Both a result and its JSON form have them. */
+/**
+ * The fields that the texts about the zone search need. Both a result and its JSON form have them.
+ */
 interface Zoned extends Pick<SearchResult, 'zones'> {
   readonly model: Pick<SearchResult['model'], 'time'>;
   readonly verdict: string;
@@ -17,7 +19,10 @@ export function countsZones({ zones, depth }: Pick<SearchResult, 'zones' | 'dept
   return zones !== undefined && depth === 0;
 }
 
-/** What follows "holds" if zones have decided all properties that have no trace. Otherwise undefined. */
+/**
+ * What follows "holds" if zones have decided all properties that have no trace. Otherwise
+ * undefined.
+ */
 export function provedText({ model, zones, properties, verdict }: Zoned): string | undefined {
   if (zones === undefined || verdict !== 'holds' || zones.proved.length === 0) return undefined;
   return properties.every(({ name, trace }) => trace ?? zones.proved.includes(name))
@@ -39,7 +44,10 @@ function extentText({ time }: Zoned['model'], { counters }: NonNullable<Zoned['z
   return ` ${onOneLine(parts.join(' and ') || 'in all states')}`;
 }
 
-/** Sentences on what the zone search has proved beyond the verdict, and why it couldn't prove more. Empty if there is a violation. */
+/**
+ * Sentences on what the zone search has proved beyond the verdict, and why it couldn't prove more.
+ * Empty if there is a violation.
+ */
 export function zoneTexts(result: Zoned): readonly string[] {
   const { zones, model, verdict } = result;
   if (zones === undefined || verdict === 'violated' || provedText(result) !== undefined) return [];

@@ -1,4 +1,6 @@
-/** Turns the traces of aging, in which the clock stands still, into traces with clocks that advance. */
+/**
+ * Turns the traces of aging, in which the clock stands still, into traces with clocks that advance.
+ */
 import { FaultlineError } from '../../base/errors.ts';
 import { hasTrait } from '../../protocol/property-scopes.ts';
 import { isLiveness, type Property } from '../../protocol/property.ts';
@@ -22,12 +24,15 @@ import {
 import { retraceActions, traceAlong, verifyTrace, type Trace } from '../../engine/verdict/trace.ts';
 import type { PropertyResult } from '../../engine/verdict/verdict.ts';
 
-/** All attempts to remove needless ticks from one counterexample may take at most this many steps together. */
+/**
+ * All attempts to remove needless ticks from one counterexample may take at most this many steps
+ * together.
+ */
 const shorteningStepsMax = 20_000;
 
 /**
- * Converts the traces in a property's result from aging into traces with real clock times. Each is verified by a
- * replay.
+ * Converts the traces in a property's result from aging into traces with real clock times. Each is
+ * verified by a replay.
  *
  * @param aged - The compiled model with aging in which the traces were found.
  */
@@ -55,8 +60,8 @@ export function inRealTime(aged: System, result: PropertyResult, judges: Judges)
 }
 
 /**
- * Converts a trace of aging that leads to an error into one with clocks that advance. Undefined if its steps can't be
- * taken with such clocks.
+ * Converts a trace of aging that leads to an error into one with clocks that advance. Undefined if
+ * its steps can't be taken with such clocks.
  */
 export function withRealTimes(trace: Trace): Trace | undefined {
   try {
@@ -75,8 +80,8 @@ function wayOf(runs: TimelessRuns, trace: Trace): TimelessWay {
 }
 
 /**
- * How a trace must end: with a `cycle`, or in a state that passes `endTest`. For a step invariant, the search's path
- * may lack the last step, which is then added.
+ * How a trace must end: with a `cycle`, or in a state that passes `endTest`. For a step invariant,
+ * the search's path may lack the last step, which is then added.
  */
 interface TraceEnd {
   readonly cycle?: Trace['cycle'] | undefined;
@@ -114,9 +119,10 @@ function withOneMore(system: System, { path, actions }: SlotPath): readonly Slot
 }
 
 /**
- * Shortens a trace that ends in a cycle or a deadlock. With aging, a state only repeats once all stored times are too
- * old to be told apart, so the trace has ticks and repeated steps that merely wait for that. This removes them. Ticks
- * that can't be removed move to the end of the steps before the cycle.
+ * Shortens a trace that ends in a cycle or a deadlock. With aging, a state only repeats once all
+ * stored times are too old to be told apart, so the trace has ticks and repeated steps that merely
+ * wait for that. This removes them. Ticks that can't be removed move to the end of the steps before
+ * the cycle.
  */
 function withoutWaiting(
   runs: TimelessRuns,
@@ -146,14 +152,18 @@ function withoutWaiting(
   return realTrace(runs, { initial, steps: [...best.steps, ...best.cycle] }, { cycle });
 }
 
-/** A lasso without times: the inherited `steps` lead to the cycle, and the steps in `cycle` repeat forever. */
+/**
+ * A lasso without times: the inherited `steps` lead to the cycle, and the steps in `cycle` repeat
+ * forever.
+ */
 interface EndlessWay extends TimelessWay {
   readonly cycle: readonly TimelessStep[];
 }
 
 /**
- * Makes a test of whether some steps, followed by a cycle that repeats forever, violate a property. The test returns
- * why the cycle is fair, an empty list for a deadlock, and undefined if there is no violation.
+ * Makes a test of whether some steps, followed by a cycle that repeats forever, violate a property.
+ * The test returns why the cycle is fair, an empty list for a deadlock, and undefined if there is
+ * no violation.
  */
 function endlessTest(
   runs: TimelessRuns,
@@ -161,8 +171,8 @@ function endlessTest(
   judges: Judges,
 ): (stem: EndlessWay) => readonly string[] | undefined {
   const { system } = runs;
-  // If the property reads the time, the steps before the cycle must keep their ticks, so that a reader sees the times
-  // at which the property is false.
+  // If the property reads the time, the steps before the cycle must keep their ticks, so that a
+  // reader sees the times at which the property is false.
   const mustShowAll = readsTime(system, name);
   const lassosOf = (stem: EndlessWay) =>
     runs
@@ -180,8 +190,9 @@ function endlessTest(
 }
 
 /**
- * Candidates for a run with fewer ticks before or in its cycle. First come the runs that omit a stretch in which only
- * times change, the longest stretch first. Then come those with one tick less, or with one tick moved later.
+ * Candidates for a run with fewer ticks before or in its cycle. First come the runs that omit a
+ * stretch in which only times change, the longest stretch first. Then come those with one tick
+ * less, or with one tick moved later.
  */
 function* withLessWaiting(runs: TimelessRuns, way: EndlessWay): Generator<EndlessWay> {
   const { steps, cycle } = way;

@@ -1,11 +1,11 @@
 /**
  * The climb as a search that takes turns with the others.
  *
- * Proves: only what a trace shows, which is a violation or a witness. A number that keeps growing, or a long run that
- * never reaches a liveness goal, is evidence, not proof. If the climb finds nothing, a violation may still lie beyond
- * the bound.
- * Rests on: the replay of each trace through XState. The evidence rests on limits of work, which is counted and not
- * timed.
+ * Proves: only what a trace shows, which is a violation or a witness. A number that keeps growing,
+ * or a long run that never reaches a liveness goal, is evidence, not proof. If the climb finds
+ * nothing, a violation may still lie beyond the bound.
+ * Rests on: the replay of each trace through XState. The evidence rests on limits of work, which is
+ * counted and not timed.
  */
 import { Climb } from './climb.ts';
 import type { ClimbFinding } from './checked-runs.ts';
@@ -30,25 +30,31 @@ import { workOf } from '../work.ts';
 import type { Ledger, LedgerEntry } from '../ledger-entry.ts';
 import { isLiveness } from '../../protocol/property.ts';
 
-/** The questions that a running climb asks the check. The answers change as the other searches make progress. */
+/**
+ * The questions that a running climb asks the check. The answers change as the other searches make
+ * progress.
+ */
 interface ClimbContext {
   /** The properties that are still undecided. */
   readonly open: () => readonly string[];
   /**
-   * The results of liveness properties for which a bounded search ended while a run still waited for the goal. The list
-   * only grows.
+   * The results of liveness properties for which a bounded search ended while a run still waited
+   * for the goal. The list only grows.
    */
   readonly waits: () => readonly PropertyResult[];
   /**
-   * Whether the climb should hand over its traces now. It holds them back, for example, while another search may soon
-   * find a shorter one.
+   * Whether the climb should hand over its traces now. It holds them back, for example, while
+   * another search may soon find a shorter one.
    */
   readonly isReporting: () => boolean;
-  /** Whether the check has run so long that the climb should also try to raise numbers that rise only rarely. */
+  /**
+   * Whether the check has run so long that the climb should also try to raise numbers that rise
+   * only rarely.
+   */
   readonly isLate: () => boolean;
   /**
-   * Whether the check's verdicts hold only within a bound. They then depend on what the climb has seen beyond that
-   * bound.
+   * Whether the check's verdicts hold only within a bound. They then depend on what the climb has
+   * seen beyond that bound.
    */
   readonly isJudging: () => boolean;
 }
@@ -145,7 +151,10 @@ export class ClimbSearch implements SlicedSearch {
     return facts;
   }
 
-  /** Whether all stimuli and timers behind some growth have budgets, and the value hasn't risen beyond the highest yet. */
+  /**
+   * Whether all stimuli and timers behind some growth have budgets, and the value hasn't risen
+   * beyond the highest yet.
+   */
   #mayEndAtBudget({ sources, most }: ConfirmedGrowth): boolean {
     const { budgets } = this.#climb.runs.system.stateSlots.model;
     const isAhead = (max: number) => max >= Math.abs(most);
@@ -159,9 +168,9 @@ export class ClimbSearch implements SlicedSearch {
   }
 
   /**
-   * Returns undefined, because the climb proves nothing. If the check ends early, this method queues the traces found
-   * so far for `newTraces` to return, without shortening them. After an interrupt, it skips long traces, which are slow
-   * to build.
+   * Returns undefined, because the climb proves nothing. If the check ends early, this method
+   * queues the traces found so far for `newTraces` to return, without shortening them. After an
+   * interrupt, it skips long traces, which are slow to build.
    */
   outcome(ending?: SearchOutcome['ending']): undefined {
     const open = ending === undefined || ending === 'stopped' ? [] : this.#context.open();
@@ -180,7 +189,10 @@ export class ClimbSearch implements SlicedSearch {
   }
 }
 
-/** The findings to report now. Witnesses wait until the end, because another search may find shorter ones. */
+/**
+ * The findings to report now. Witnesses wait until the end, because another search may find shorter
+ * ones.
+ */
 function dueFindings({ runs, isDone }: Climb): readonly ClimbFinding[] {
   const { properties } = runs.system.stateSlots.model;
   return runs.findings.filter(
@@ -189,8 +201,9 @@ function dueFindings({ runs, isDone }: Climb): readonly ClimbFinding[] {
 }
 
 /**
- * Creates the climb for a check with the user's `eventsMax`. This climb only continues the runs that were still waiting
- * for a liveness goal when they reached that bound. Returns undefined if there are no such runs.
+ * Creates the climb for a check with the user's `eventsMax`. This climb only continues the runs
+ * that were still waiting for a liveness goal when they reached that bound. Returns undefined if
+ * there are no such runs.
  */
 export function climbForWaits(
   model: Model,
@@ -214,7 +227,8 @@ export function climbForWaits(
 }
 
 /**
- * The ledger entries of a climb: a suspicion for each apparent livelock, and the highest value that any number reached.
+ * The ledger entries of a climb: a suspicion for each apparent livelock, and the highest value that
+ * any number reached.
  */
 export function entriesOfClimb(climb: Climb): Ledger {
   const { properties } = climb.runs.system.stateSlots.model;
@@ -226,9 +240,10 @@ export function entriesOfClimb(climb: Climb): Ledger {
       : "a long, fair run doesn't reach the goal, which looks like a livelock, unless it is an even longer job";
     return { kind: 'suspicion', property, by: 'climb', within: {}, notes: { why, cutOff } };
   });
-  // Zones may suspect a bug that needs a counter to get very high, and the result says so unless the
-  // climb has got as high. But if a run has left the constraint or the user's bound, the model may never allow such a
-  // value. So report `Infinity` as the highest value, which dismisses these suspicions.
+  // Zones may suspect a bug that needs a counter to get very high, and the result says so unless
+  // the climb has got as high. But if a run has left the constraint or the user's bound, the model
+  // may never allow such a value. So report `Infinity` as the highest value, which dismisses these
+  // suspicions.
   const reached = climb.reach.map((one) => Math.abs(one.most));
   const most = climb.runs.hasLeftBounds ? Infinity : Math.max(0, ...reached);
   return [...livelocks, { kind: 'fact', fact: { kind: 'climbed', most } }];

@@ -1,4 +1,6 @@
-/** The runs of the climb: how they are stored, extended and checked, and how much work that takes. */
+/**
+ * The runs of the climb: how they are stored, extended and checked, and how much work that takes.
+ */
 import type { Check, StateTest } from '../../engine/explore/checks.ts';
 import { finish, type Pausable } from '../../engine/explore/pausable.ts';
 import { pathTo } from '../../engine/explore/graph-search.ts';
@@ -29,7 +31,10 @@ import { goalsOf, type RunGoal, type GoalWait } from './goal-waits.ts';
 import { Measures, Words, type Measure } from './measures.ts';
 import type { Focus, SampledStimuli } from './sampled-stimuli.ts';
 
-/** A run as a linked list: its last state, and the run `before` its last step. Runs share their common prefixes. */
+/**
+ * A run as a linked list: its last state, and the run `before` its last step. Runs share their
+ * common prefixes.
+ */
 export interface LinkedRun {
   readonly slots: Int32Array;
   readonly before: LinkedRun | undefined;
@@ -40,33 +45,44 @@ export interface LinkedRun {
   readonly events: number;
   readonly ticks: number;
   /**
-   * Whether the run has left the constraint or the user's bound. Beyond those, a run only goes on to see whether it
-   * ever reaches a liveness goal.
+   * Whether the run has left the constraint or the user's bound. Beyond those, a run only goes on
+   * to see whether it ever reaches a liveness goal.
    */
   readonly isOutside: boolean;
-  /** For each liveness property in `CheckedRuns.goals`, the states that its automaton can be in after this run. */
+  /**
+   * For each liveness property in `CheckedRuns.goals`, the states that its automaton can be in
+   * after this run.
+   */
   readonly automatonStates: readonly (readonly number[])[];
   readonly disturbance: Disturbance | undefined;
-  /** For each number in the data, how often it has fallen since it last rose. This reveals countdowns. */
+  /**
+   * For each number in the data, how often it has fallen since it last rose. This reveals
+   * countdowns.
+   */
   falls: ReadonlyMap<Measure, number>;
   wait: GoalWait | undefined;
 }
 
-/** How a run departs from normal operation: it has taken a fault that has a budget, or it holds some steps back. */
+/**
+ * How a run departs from normal operation: it has taken a fault that has a budget, or it holds some
+ * steps back.
+ */
 export interface Disturbance {
   /**
-   * Describes the disturbance, such as `crash server`. Whether a run has raised a number to a new highest value is
-   * judged only among the runs whose disturbance has the same name.
+   * Describes the disturbance, such as `crash server`. Whether a run has raised a number to a new
+   * highest value is judged only among the runs whose disturbance has the same name.
    */
   readonly name: string;
   /**
-   * The state in which the fault occurred or the holding back began. For this run, only the rise of a number since that
-   * state counts, and not its absolute value.
+   * The state in which the fault occurred or the holding back began. For this run, only the rise of
+   * a number since that state counts, and not its absolute value.
    */
   readonly since: Int32Array;
   readonly fault?: Action['kind'];
   readonly isHeld?: (step: SystemStep) => boolean;
-  /** The disturbance that remains once the run stops holding steps back, such as an earlier fault. */
+  /**
+   * The disturbance that remains once the run stops holding steps back, such as an earlier fault.
+   */
   readonly released?: Disturbance | undefined;
 }
 
@@ -88,10 +104,13 @@ export interface ActionHashes {
 
 /** Which steps the runs may take, and what they check. */
 interface RunRules {
-  /** Present if processes offer only a sample of their stimuli, such as edits of 3 out of 300 rows. */
+  /**
+   * Present if processes offer only a sample of their stimuli, such as edits of 3 out of 300 rows.
+   */
   readonly stimuli?: SampledStimuli;
   /**
-   * The most timeouts and stimuli, taken together, that a run may have. A run with more counts as outside the bounds.
+   * The most timeouts and stimuli, taken together, that a run may have. A run with more counts as
+   * outside the bounds.
    */
   readonly eventsMax?: number | undefined;
   /** Whether runs take and check the faults of the model. Default: true. */
@@ -100,17 +119,22 @@ interface RunRules {
   readonly checks?: ReadonlyMap<string, Check>;
 }
 
-/** No run goes on from a state with more than this many values. A list that doubles would fill the memory. */
+/**
+ * No run goes on from a state with more than this many values. A list that doubles would fill the
+ * memory.
+ */
 export const sizeMax = 50_000;
 
 /**
- * The cached results of local steps are dropped when the table that indexes them exceeds this many bytes. That table
- * grows with the messages times the local states, and a long run passes each state only once.
+ * The cached results of local steps are dropped when the table that indexes them exceeds this many
+ * bytes. That table grows with the messages times the local states, and a long run passes each
+ * state only once.
  */
 const directoryBytesMax = 2 ** 24;
 
 /**
- * The work charged for each operation of the climb's runs, such as computing a local step, in estimated microseconds.
+ * The work charged for each operation of the climb's runs, such as computing a local step, in
+ * estimated microseconds.
  */
 const workPer = {
   localStep: 50,
@@ -121,14 +145,20 @@ const workPer = {
   excessItem: 0.2,
   queueFault: 3,
 };
-/** A message in flight adds this much to the size of a state, because each message is a step to check. */
+/**
+ * A message in flight adds this much to the size of a state, because each message is a step to
+ * check.
+ */
 const messageSize = 20;
 /**
- * A run that is kept from a liveness goal ends when its state gets too large. That only suggests a livelock if the run
- * has lasted at least this many fair rounds.
+ * A run that is kept from a liveness goal ends when its state gets too large. That only suggests a
+ * livelock if the run has lasted at least this many fair rounds.
  */
 const unfinishedRoundsMin = 3;
-/** When `kindOf` groups similar states, all stored deadlines that are at least this many ticks away count as equal. */
+/**
+ * When `kindOf` groups similar states, all stored deadlines that are at least this many ticks away
+ * count as equal.
+ */
 const nearTicksMax = 8;
 
 /** Extends runs by single steps, and checks the properties in every step that they could take. */
@@ -139,8 +169,8 @@ export class CheckedRuns {
   /** The first finding about each property, and the first error. */
   readonly findings: ClimbFinding[] = [];
   /**
-   * For each liveness property, a run that hasn't reached the goal but can't be continued: it may stay forever outside
-   * the user's bounds, meets an error, or has too large a state.
+   * For each liveness property, a run that hasn't reached the goal but can't be continued: it may
+   * stay forever outside the user's bounds, meets an error, or has too large a state.
    */
   readonly unfinished = new Map<RunGoal, LinkedRun>();
   stepCount = 0;
@@ -161,8 +191,8 @@ export class CheckedRuns {
   readonly #shapes = new Map<number, Words>();
   readonly #found = new Set<string | typeof FaultlineError>();
   /**
-   * Hashes of the states without a pending timer or message that `#isNewlyQuiet` has seen. States that differ only in
-   * their numbers have the same hash, so only one of them gets the costly test.
+   * Hashes of the states without a pending timer or message that `#isNewlyQuiet` has seen. States
+   * that differ only in their numbers have the same hash, so only one of them gets the costly test.
    */
   readonly #quietKinds = new Set<number>();
 
@@ -243,15 +273,15 @@ export class CheckedRuns {
   }
 
   /**
-   * Lists the steps that a run can take, including stuttering steps, and checks the properties on them. Returns no
-   * steps after an error, or if the state is too large.
+   * Lists the steps that a run can take, including stuttering steps, and checks the properties on
+   * them. Returns no steps after an error, or if the state is too large.
    */
   stepsFrom(run: LinkedRun): readonly SystemStep[] {
     const system = this.system;
     const stepper = this.#stepper;
     this.stepCount += 1;
-    // A run ends when its state gets too large. Within the first fair rounds, that is no sign of a livelock, because a
-    // run can pile up data just by putting off a fair action.
+    // A run ends when its state gets too large. Within the first fair rounds, that is no sign of a
+    // livelock, because a run can pile up data just by putting off a fair action.
     const size = this.sizeOf(run);
     if (size > sizeMax)
       return (run.wait?.rounds ?? 0) < unfinishedRoundsMin ? [] : this.#giveUp(run);
@@ -285,15 +315,18 @@ export class CheckedRuns {
     }
   }
 
-  /** The event type of the stimuli whose `ActionHashes.shape` is `shape`. Undefined for other actions. */
+  /**
+   * The event type of the stimuli whose `ActionHashes.shape` is `shape`. Undefined for other
+   * actions.
+   */
   stimulusTypeOf(shape: number): string | undefined {
     return this.#types.get(shape);
   }
 
   /**
-   * Like {@link stepsFrom}, but if a process offers many stimuli in a local state that is new, only the stimulus that
-   * `focus` selects is listed. That choice is cached, so later runs through the same local state lack the other stimuli
-   * too.
+   * Like {@link stepsFrom}, but if a process offers many stimuli in a local state that is new, only
+   * the stimulus that `focus` selects is listed. That choice is cached, so later runs through the
+   * same local state lack the other stimuli too.
    */
   focusedSteps(run: LinkedRun, focus: Focus | undefined): readonly SystemStep[] {
     const stimuli = this.#stimuli;
@@ -307,8 +340,8 @@ export class CheckedRuns {
   }
 
   /**
-   * Whether a run may let many ticks pass in one step, because no bound and no liveness property notices the ticks in
-   * between.
+   * Whether a run may let many ticks pass in one step, because no bound and no liveness property
+   * notices the ticks in between.
    */
   get mayStretch(): boolean {
     const { system, goals } = this;
@@ -320,8 +353,8 @@ export class CheckedRuns {
   }
 
   /**
-   * A single step that skips to the last tick before the next timeout. Undefined if that skips fewer than `ticksMin`
-   * ticks, or if the model doesn't allow skipping.
+   * A single step that skips to the last tick before the next timeout. Undefined if that skips
+   * fewer than `ticksMin` ticks, or if the model doesn't allow skipping.
    */
   stretchFrom({ slots }: LinkedRun, ticksMin = 2): SystemStep | undefined {
     const { stateSlots } = this.system;
@@ -345,8 +378,8 @@ export class CheckedRuns {
   }
 
   /**
-   * Reports a run whose last state is a deadlock, or in which the run may stay forever without reaching a liveness
-   * goal.
+   * Reports a run whose last state is a deadlock, or in which the run may stay forever without
+   * reaching a liveness goal.
    */
   #checkEnd(run: LinkedRun, all: readonly SystemStep[]): void {
     const { system } = this;
@@ -370,8 +403,9 @@ export class CheckedRuns {
   }
 
   /**
-   * Whether a process would take a stimulus that sampling has left out, now or once it resumes or restarts. The run is
-   * then not in a real deadlock. Stimuli that are declared as failures don't count.
+   * Whether a process would take a stimulus that sampling has left out, now or once it resumes or
+   * restarts. The run is then not in a real deadlock. Stimuli that are declared as failures don't
+   * count.
    */
   #missesStimulus({ slots }: LinkedRun): boolean {
     const { stateSlots } = this.system;
@@ -398,9 +432,9 @@ export class CheckedRuns {
   }
 
   /**
-   * Whether a run, in a model with clocks, has reached a state with no pending timer or delivery that is unlike the
-   * earlier such states. Every tick changes such a state, so only a costly test with aging times can tell whether
-   * anything else will ever happen.
+   * Whether a run, in a model with clocks, has reached a state with no pending timer or delivery
+   * that is unlike the earlier such states. Every tick changes such a state, so only a costly test
+   * with aging times can tell whether anything else will ever happen.
    */
   #isNewlyQuiet(run: LinkedRun, steps: readonly SystemStep[]): boolean {
     if (!hasClocks(this.#model) || steps.some(({ action }) => action.kind === 'deliver'))
@@ -420,7 +454,8 @@ export class CheckedRuns {
   }
 
   /**
-   * Reports a counterexample if repeating the run's steps from `cycleStart` on forever violates the liveness property.
+   * Reports a counterexample if repeating the run's steps from `cycleStart` on forever violates the
+   * liveness property.
    */
   checkCycle({ name }: RunGoal, run: LinkedRun, cycleStart: number): void {
     const lasso = { ...this.#pathOf(run), cycleStart };
@@ -481,8 +516,8 @@ export class CheckedRuns {
     const hadIds = words.areIds;
     const shape = combinedHash(type, words.numberOf(actionShape(action)));
     if (action.kind === 'stimulus') this.#types.set(shape, action.event.type);
-    // The payloads of this type of action have turned out to contain ids. `shape` ignores ids, so the cached hashes are
-    // outdated.
+    // The payloads of this type of action have turned out to contain ids. `shape` ignores ids, so
+    // the cached hashes are outdated.
     if (words.areIds && !hadIds) this.#hashes.length = 0;
     const hashes = { type, shape };
     this.#hashes[id] = hashes;
@@ -490,8 +525,8 @@ export class CheckedRuns {
   }
 
   /**
-   * A hash that groups similar states. It is equal for states that differ only in their numbers, and in deadlines that
-   * are at least `nearTicksMax` ticks away.
+   * A hash that groups similar states. It is equal for states that differ only in their numbers,
+   * and in deadlines that are at least `nearTicksMax` ticks away.
    */
   kindOf({ slots, automatonStates, ticks }: LinkedRun): number {
     const { time } = this.#model;
@@ -511,7 +546,8 @@ export class CheckedRuns {
   }
 
   /**
-   * The size of a run's last state: the number of values in its charts, plus `messageSize` for each message in flight.
+   * The size of a run's last state: the number of values in its charts, plus `messageSize` for each
+   * message in flight.
    */
   sizeOf(run: LinkedRun): number {
     return this.dataSizeOf(run) + messageSize * this.inFlight(run);

@@ -1,6 +1,6 @@
 /**
- * The main loop of the climb, which divides the work among tasks such as raising numbers and looking for livelocks. See
- * `docs/how-it-works/12-choosing-searches.md`.
+ * The main loop of the climb, which divides the work among tasks such as raising numbers and
+ * looking for livelocks. See `docs/how-it-works/12-choosing-searches.md`.
  */
 import type { Pausable } from '../../engine/explore/pausable.ts';
 import { comesBeforeTick } from '../../engine/verdict/time.ts';
@@ -27,15 +27,18 @@ import { sourcesOf } from './growth-sources.ts';
 
 /** Options that restrict what a climb looks for, and how far it goes. */
 export interface ClimbOptions {
-  /** Limits the climb to one purpose. By default, a climb looks for growth, livelocks and all other violations. */
+  /**
+   * Limits the climb to one purpose. By default, a climb looks for growth, livelocks and all other
+   * violations.
+   */
   readonly only?: 'growth' | 'livelocks' | undefined;
   /** If set, the climb only tries to make this field of a context grow, such as `log of server`. */
   readonly field?: string;
   /** The maximum number of timeouts and stimuli in a run. */
   readonly eventsMax?: number | undefined;
   /**
-   * Whether the model has few states at each depth, so that a search could finish even if a number counts into the
-   * thousands.
+   * Whether the model has few states at each depth, so that a search could finish even if a number
+   * counts into the thousands.
    */
   readonly isNarrow?: boolean;
 }
@@ -44,72 +47,87 @@ export interface ClimbOptions {
 const workFor = {
   whole: 6_000_000,
   /**
-   * The limit for a climb that only looks for livelocks. Also, if no number has risen far after this much work, the
-   * climb reports that nothing grows (`isFlat`).
+   * The limit for a climb that only looks for livelocks. Also, if no number has risen far after
+   * this much work, the climb reports that nothing grows (`isFlat`).
    */
   flat: 300_000,
   /**
-   * Extra work after the limit `whole`, to explore the states in which a number is at a low maximum, such as the last
-   * of 12 retries.
+   * Extra work after the limit `whole`, to explore the states in which a number is at a low
+   * maximum, such as the last of 12 retries.
    */
   lowCeilings: 1_000_000,
 };
 /**
- * A task of the climb is urgent if it may be near an answer, such as one that raises a number that keeps rising. Only
- * this fraction of its work counts toward the task's share and the climb's limit.
+ * A task of the climb is urgent if it may be near an answer, such as one that raises a number that
+ * keeps rising. Only this fraction of its work counts toward the task's share and the climb's
+ * limit.
  */
 const urgentFactor = 0.2;
 
 /**
- * For each threshold, how often the climb repeats the stimuli that lead to it while a message from the start of the run
- * is still in flight. See `#overtake`.
+ * For each threshold, how often the climb repeats the stimuli that lead to it while a message from
+ * the start of the run is still in flight. See `#overtake`.
  */
 const overtakingsMax = 6;
 
 /** The climb lets at most this many ticks pass to raise a duration that a process stores. */
 const durationTicksMax = 4096;
 
-/** When the climb lets time pass, it allows this many steps per tick, for the steps that must come before a tick. */
+/**
+ * When the climb lets time pass, it allows this many steps per tick, for the steps that must come
+ * before a tick.
+ */
 const stepsPerTickMax = 4;
 
 /**
- * The work charged each time a task of the climb is run, so that a task that finds nothing to do isn't chosen forever.
+ * The work charged each time a task of the climb is run, so that a task that finds nothing to do
+ * isn't chosen forever.
  */
 const workPerTurn = 20;
-/** The work charged to a region that has no state to continue from, so that other regions get their turn. */
+/**
+ * The work charged to a region that has no state to continue from, so that other regions get their
+ * turn.
+ */
 const emptyRegionWork = 1000;
 /**
- * The chance that a run holds some steps back, such as the delivery of one message: `nearStart` for random runs before
- * any threshold, `onApproach` for runs that repeat the steps to a threshold.
+ * The chance that a run holds some steps back, such as the delivery of one message: `nearStart` for
+ * random runs before any threshold, `onApproach` for runs that repeat the steps to a threshold.
  */
 const holdChance = { nearStart: 0.4, onApproach: 0.3 };
 /**
- * `#tryFaultsFromRecord` injects faults into runs that have raised a number far. Runs that already have a fault or
- * held-back steps get this many times less of that work.
+ * `#tryFaultsFromRecord` injects faults into runs that have raised a number far. Runs that already
+ * have a fault or held-back steps get this many times less of that work.
  */
 const disturbedFaultRunCost = 6;
 /**
- * Every second run of `#tryFaultsFromRecord` starts from a state in which a number has one of its highest values so
- * far. This is how many of the highest values it picks from.
+ * Every second run of `#tryFaultsFromRecord` starts from a state in which a number has one of its
+ * highest values so far. This is how many of the highest values it picks from.
  */
 const latestRecordsCount = 3;
-/** After a run has repeated the steps that lead to a threshold, this many short random runs start from its end. */
+/**
+ * After a run has repeated the steps that lead to a threshold, this many short random runs start
+ * from its end.
+ */
 const runsAfterApproach = 3;
 /**
- * `#overtake` starts from a run with fewer steps than this, in which a message is in flight or a fault has occurred.
+ * `#overtake` starts from a run with fewer steps than this, in which a message is in flight or a
+ * fault has occurred.
  */
 const earlyStepsMax = 10;
 /**
- * A threshold counts as reached by stimuli alone if more than this share of the steps that lead to the threshold are
- * stimuli or timeouts.
+ * A threshold counts as reached by stimuli alone if more than this share of the steps that lead to
+ * the threshold are stimuli or timeouts.
  */
 const eventShareMin = 0.9;
-/** After more than this many runs in a row have failed to raise a number, the number is taken to be at its maximum. */
+/**
+ * After more than this many runs in a row have failed to raise a number, the number is taken to be
+ * at its maximum.
+ */
 const failuresAtCeiling = 3;
 
 /**
- * One activity of the climb, such as raising a number or looking for a livelock. The tasks that are due get work in
- * proportion to their shares.
+ * One activity of the climb, such as raising a number or looking for a livelock. The tasks that are
+ * due get work in proportion to their shares.
  */
 interface Task {
   readonly share: number;
@@ -119,9 +137,9 @@ interface Task {
 }
 
 /**
- * Looks beyond the bound of a search, with short random runs that go on from the states in which a number, such as the
- * length of a log, was higher than ever before. It finds growth, bugs behind thresholds, and livelocks in which no
- * state repeats. It proves nothing: see ADR 33.
+ * Looks beyond the bound of a search, with short random runs that go on from the states in which a
+ * number, such as the length of a log, was higher than ever before. It finds growth, bugs behind
+ * thresholds, and livelocks in which no state repeats. It proves nothing: see ADR 33.
  *
  * The result is the same each time, and doesn't depend on when the caller pauses.
  */
@@ -147,12 +165,12 @@ export class Climb {
     this.#options = options;
     const { only, eventsMax, isNarrow } = options;
     const properties = only === 'growth' ? {} : model.properties;
-    // Turn aging off. It shifts stored times so that more states become equal, which helps a search that stores all
-    // states, but not the single runs of the climb.
+    // Turn aging off. It shifts stored times so that more states become equal, which helps a search
+    // that stores all states, but not the single runs of the climb.
     const ageless = { ...model, ...(model.clocks && { clocks: {} }), properties };
     const stimuli = new SampledStimuli(ageless);
-    // The main search already computes the first local steps twice to check that the charts are pure, so the climb
-    // skips that check.
+    // The main search already computes the first local steps twice to check that the charts are
+    // pure, so the climb skips that check.
     const system = new System(stimuli.model, { recheckFirst: 0 });
     this.runs = new CheckedRuns(system, { eventsMax, stimuli });
     this.#climber = new Climber(this.runs);
@@ -227,7 +245,10 @@ export class Climb {
     ];
   }
 
-  /** Runs the tasks of the climb until they have done about `work` more work, in estimated microseconds. */
+  /**
+   * Runs the tasks of the climb until they have done about `work` more work, in estimated
+   * microseconds.
+   */
   advance(work: number): void {
     const end = this.work + work;
     while (this.work < end) {
@@ -255,8 +276,8 @@ export class Climb {
   }
 
   /**
-   * Whether nothing seems to grow: after the work `workFor.flat`, no number has risen far, and no run is being kept
-   * from a liveness goal.
+   * Whether nothing seems to grow: after the work `workFor.flat`, no number has risen far, and no
+   * run is being kept from a liveness goal.
    */
   get isFlat(): boolean {
     const isWaiting = this.#waits.some(({ isOpen, isBusy }) => isOpen && isBusy);
@@ -264,7 +285,10 @@ export class Climb {
     return !this.#histories.some(({ isHigh }) => isHigh);
   }
 
-  /** The number or length that keeps growing. Undefined again if the climb later finds that it stops at a maximum. */
+  /**
+   * The number or length that keeps growing. Undefined again if the climb later finds that it stops
+   * at a maximum.
+   */
   get growth(): ConfirmedGrowth | undefined {
     return this.#growthOf(this.#ceiling.growing);
   }
@@ -284,20 +308,25 @@ export class Climb {
     };
   }
 
-  /** Whether the climb is raising a number and will soon know if it keeps growing or stops at a maximum. */
+  /**
+   * Whether the climb is raising a number and will soon know if it keeps growing or stops at a
+   * maximum.
+   */
   get isRising(): boolean {
     return this.#ceiling.isRising;
   }
 
   /**
-   * Whether the climb is still raising the number that seems to grow without limit, to see whether it stops at a high
-   * maximum.
+   * Whether the climb is still raising the number that seems to grow without limit, to see whether
+   * it stops at a high maximum.
    */
   get followsGrowth(): boolean {
     return this.#ceiling.isFollowing;
   }
 
-  /** The highest values of the numbers and lengths that have risen far, the most often raised first. */
+  /**
+   * The highest values of the numbers and lengths that have risen far, the most often raised first.
+   */
   get reach(): readonly Pick<ConfirmedGrowth, 'what' | 'most'>[] {
     const high = this.#histories
       .filter(
@@ -314,16 +343,16 @@ export class Climb {
   }
 
   /**
-   * If a long fair run has never reached the goal of this liveness property, a trace that ends with one typical
-   * repetition of that apparent livelock.
+   * If a long fair run has never reached the goal of this liveness property, a trace that ends with
+   * one typical repetition of that apparent livelock.
    */
   livelockOf(name: string): CutOff | undefined {
     return this.#waits.find(({ goal }) => goal.name === name)?.found;
   }
 
   /**
-   * Makes the climb also continue the runs that were still waiting for a liveness goal when they reached the bound of a
-   * search.
+   * Makes the climb also continue the runs that were still waiting for a liveness goal when they
+   * reached the bound of a search.
    */
   addSuspects(results: readonly PropertyResult[]): void {
     for (const { goal, suspects } of this.#waits)
@@ -332,21 +361,25 @@ export class Climb {
   }
 
   /**
-   * Also looks for growth in numbers that rise only once in hundreds of steps. Such a number may be reported as growing
-   * although it has a maximum, because the climb can't get that far.
+   * Also looks for growth in numbers that rise only once in hundreds of steps. Such a number may be
+   * reported as growing although it has a maximum, because the climb can't get that far.
    */
   admitSlowGrowth(): void {
     if (this.#ceiling.growing === undefined) this.#ceiling.admitSlow();
   }
 
-  /** Whether all properties are liveness properties with an apparent livelock, so that none of them can pass. */
+  /**
+   * Whether all properties are liveness properties with an apparent livelock, so that none of them
+   * can pass.
+   */
   get hasOnlyLivelocks(): boolean {
     return this.#hasOnlyGoals && this.#waits.every(({ found }) => found);
   }
 
   /**
-   * Whether most tasks of the climb are suspended, so that the work goes to a run that has stayed away from a liveness
-   * goal for unusually long. That only happens once a growing number has been found.
+   * Whether most tasks of the climb are suspended, so that the work goes to a run that has stayed
+   * away from a liveness goal for unusually long. That only happens once a growing number has been
+   * found.
    */
   get #isFocusedOnWait(): boolean {
     return (
@@ -359,8 +392,9 @@ export class Climb {
   }
 
   /**
-   * Whether the climb's usual tasks may go on, given a limit on work. They also stop while all work goes to one
-   * suspected livelock, or once a number is known to grow and nothing else is left to find.
+   * Whether the climb's usual tasks may go on, given a limit on work. They also stop while all work
+   * goes to one suspected livelock, or once a number is known to grow and nothing else is left to
+   * find.
    */
   #isBelow(work: number): boolean {
     const isAnswered = this.#options.only === 'growth' || this.hasOnlyLivelocks;
@@ -375,8 +409,8 @@ export class Climb {
   }
 
   /**
-   * Takes a short random run from a state that is unlike those visited often. In the region before any threshold, some
-   * runs hold steps back, such as the delivery of one message.
+   * Takes a short random run from a state that is unlike those visited often. In the region before
+   * any threshold, some runs hold steps back, such as the delivery of one message.
    */
   *#explore(region: Region = this.#climber.regions.leastExplored()): Pausable<void> {
     const { random, regions, strategies } = this.#climber;
@@ -397,8 +431,9 @@ export class Climb {
   }
 
   /**
-   * Takes a random run with faults, from a state in which a number that has risen far reached a new highest value.
-   * Calls alternate between going through all such states from the lowest value up, and picking one of the highest.
+   * Takes a random run with faults, from a state in which a number that has risen far reached a new
+   * highest value. Calls alternate between going through all such states from the lowest value up,
+   * and picking one of the highest.
    */
   *#tryFaultsFromRecord(): Pausable<void> {
     const high = this.#histories.filter(
@@ -419,8 +454,8 @@ export class Climb {
   }
 
   /**
-   * Searches what happens if no more stimuli and faults occur. It starts from a state after a threshold, or from the
-   * state in which a number is highest.
+   * Searches what happens if no more stimuli and faults occur. It starts from a state after a
+   * threshold, or from the state in which a number is highest.
    */
   *#searchQuietlyFarOut(): Pausable<unknown> {
     const { random, regions } = this.#climber;
@@ -433,8 +468,8 @@ export class Climb {
   }
 
   /**
-   * Repeats the steps that led to a threshold, but starts from a different state, such as one after an early fault or
-   * after another threshold.
+   * Repeats the steps that led to a threshold, but starts from a different state, such as one after
+   * an early fault or after another threshold.
    */
   *#approachAgain(): Pausable<unknown> {
     const climber = this.#climber;
@@ -452,8 +487,9 @@ export class Climb {
   }
 
   /**
-   * Repeats the stimulus that led to a threshold while a message from the start of the run is still in flight, or lost.
-   * This finds bugs in which a later message, such as a full batch, overtakes that message.
+   * Repeats the stimulus that led to a threshold while a message from the start of the run is still
+   * in flight, or lost. This finds bugs in which a later message, such as a full batch, overtakes
+   * that message.
    */
   *#overtake(): Pausable<unknown> {
     const climber = this.#climber;
@@ -482,8 +518,8 @@ export class Climb {
   }
 
   /**
-   * Extends the run `start` by repeating the steps that led to the region's threshold, until it has added `factor`
-   * times as many steps as the threshold first took. Returns the extended run.
+   * Extends the run `start` by repeating the steps that led to the region's threshold, until it has
+   * added `factor` times as many steps as the threshold first took. Returns the extended run.
    */
   *#approach(
     region: Region,
@@ -501,8 +537,9 @@ export class Climb {
   }
 
   /**
-   * The regions after distant thresholds that a run reaches almost by stimuli and timeouts alone, such as a batch of
-   * 100 requests. Only those that `#overtake` has tried fewer than `overtakingsMax` times.
+   * The regions after distant thresholds that a run reaches almost by stimuli and timeouts alone,
+   * such as a batch of 100 requests. Only those that `#overtake` has tried fewer than
+   * `overtakingsMax` times.
    */
   get #regionsToOvertake(): readonly Region[] {
     return this.#farRegions.filter(
@@ -511,15 +548,18 @@ export class Climb {
     );
   }
 
-  /** The regions behind thresholds that are so many steps from the start that no short run reaches them by chance. */
+  /**
+   * The regions behind thresholds that are so many steps from the start that no short run reaches
+   * them by chance.
+   */
   get #farRegions(): readonly Region[] {
     const { regions, patience } = this.#climber;
     return regions.behindThresholds.filter(({ depth }) => depth > 2 * patience);
   }
 
   /**
-   * The next run from whose end `probe` should search for bugs: one that has just crossed a threshold, or has filled a
-   * list to its maximum of `items` items.
+   * The next run from whose end `probe` should search for bugs: one that has just crossed a
+   * threshold, or has filled a list to its maximum of `items` items.
    */
   get #unprobed(): readonly [key: object, run: LinkedRun, items?: number] | undefined {
     const isNew = (one: object) => !this.#probed.has(one);
@@ -545,8 +585,8 @@ export class Climb {
   }
 
   /**
-   * Explores what else can happen while a number stays at its maximum, such as while a client is on the last retry that
-   * it allows, or while a sender's window of unacknowledged messages is full.
+   * Explores what else can happen while a number stays at its maximum, such as while a client is on
+   * the last retry that it allows, or while a sender's window of unacknowledged messages is full.
    */
   #stayAtCeiling(tops: HighestRecords): Pausable<void> {
     const history = tops.leastExplored(
@@ -556,8 +596,8 @@ export class Climb {
   }
 
   /**
-   * The record history of a number that may be a stored duration, and that the climb hasn't yet tried to raise by
-   * letting time pass.
+   * The record history of a number that may be a stored duration, and that the climb hasn't yet
+   * tried to raise by letting time pass.
    */
   get #undelayed(): MeasureHistory | undefined {
     const { clocks } = this.runs.system.stateSlots.model;
@@ -572,9 +612,9 @@ export class Climb {
   }
 
   /**
-   * Lets more and more time pass before the step that gave a number its highest value, for as long as the delay makes
-   * that value higher. Nothing else in the climb raises a duration that a process stores only once, such as
-   * `Date.now() - startedAt` at the end of a job.
+   * Lets more and more time pass before the step that gave a number its highest value, for as long
+   * as the delay makes that value higher. Nothing else in the climb raises a duration that a
+   * process stores only once, such as `Date.now() - startedAt` at the end of a job.
    */
   *#delay(history: MeasureHistory): Pausable<void> {
     const { runs } = this;

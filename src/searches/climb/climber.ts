@@ -7,71 +7,83 @@ import { Regions, type Region } from './regions.ts';
 import type { LinkedRun, CheckedRuns } from './checked-runs.ts';
 import { RunStrategies, type RunStrategy } from './run-strategies.ts';
 
-/** When a short run of the climb ends, where its states are recorded, and whether it may take faults. */
+/**
+ * When a short run of the climb ends, where its states are recorded, and whether it may take
+ * faults.
+ */
 interface WalkOptions {
   /** Whether the run continues. It is called after each step. */
   readonly goesOn: (run: LinkedRun) => boolean;
   /**
-   * The region in which the run's states are stored as starting points for later runs. By default, the region before
-   * any threshold.
+   * The region in which the run's states are stored as starting points for later runs. By default,
+   * the region before any threshold.
    */
   readonly region?: Region | undefined;
-  /** Whether the run may take a fault that has a budget. By default it may, unless it holds steps back. */
+  /**
+   * Whether the run may take a fault that has a budget. By default it may, unless it holds steps
+   * back.
+   */
   readonly mayUseFaultBudget?: boolean;
 }
 
 /**
- * No finite run proves "eventually always". So a run that looks for a livelock gives up once the goal has held for this
- * many steps.
+ * No finite run proves "eventually always". So a run that looks for a livelock gives up once the
+ * goal has held for this many steps.
  */
 const quietStepsMax = 2500;
 
 /**
  * A run that looks for a livelock ends if one fair round takes this many steps.
  *
- * The limit also applies to a number that rises only rarely. A run that tries to raise it gets extra steps: twice as
- * many as its previous rise took, but at most twice this limit.
+ * The limit also applies to a number that rises only rarely. A run that tries to raise it gets
+ * extra steps: twice as many as its previous rise took, but at most twice this limit.
  */
 const roundStepsMax = 10 * quietStepsMax;
 /**
- * The terms of `Climber.patience`, the steps after which a run gives up on raising a number: a `base`, plus some steps
- * per process, and per tick of the longest timeout. That timeout counts as at most `ticksMax` ticks.
+ * The terms of `Climber.patience`, the steps after which a run gives up on raising a number: a
+ * `base`, plus some steps per process, and per tick of the longest timeout. That timeout counts as
+ * at most `ticksMax` ticks.
  */
 const patienceFor = { base: 12, process: 4, tick: 4, ticksMax: 1000 };
 /** The runs and searches of the climb let their caller pause after this many steps or states. */
 export const stepsPerPause = 8;
 /**
- * A short random run of `Climber.wander` gets up to `stepsMax` extra steps. Its share of them is a random fraction to
- * the power of `exponent`, so most runs get almost none.
+ * A short random run of `Climber.wander` gets up to `stepsMax` extra steps. Its share of them is a
+ * random fraction to the power of `exponent`, so most runs get almost none.
  */
 const extraSteps = { exponent: 16, stepsMax: 1000 };
 /**
- * The state with a number's highest value may be a dead end. So after many failures, a run that tries to raise the
- * number starts at an earlier highest value, up to 2 ** backExponentMax rises back.
+ * The state with a number's highest value may be a dead end. So after many failures, a run that
+ * tries to raise the number starts at an earlier highest value, up to 2 ** backExponentMax rises
+ * back.
  */
 const backExponentMax = 8;
 /**
- * After runs have failed to raise a number, the next run may last longer: up to `Climber.patience` more steps for every
- * `perUsual` failures. At most `countMax` failures count.
+ * After runs have failed to raise a number, the next run may last longer: up to `Climber.patience`
+ * more steps for every `perUsual` failures. At most `countMax` failures count.
  */
 const longerAfterFailures = { perUsual: 8, countMax: 32 };
 /**
- * A run that raises a number ends once the number has reached a new highest value `base` times, plus `share` of the
- * times that it had before this run, but at most `max` times.
+ * A run that raises a number ends once the number has reached a new highest value `base` times,
+ * plus `share` of the times that it had before this run, but at most `max` times.
  */
 const recordsPerTry = { base: 8, share: 1 / 4, max: 64 };
-/** The chance that a run that tries to raise a number reuses the strategy that has raised this number fastest. */
+/**
+ * The chance that a run that tries to raise a number reuses the strategy that has raised this
+ * number fastest.
+ */
 const bestStrategyChance = 0.75;
 /**
- * How a run that tries to raise a number gets a new strategy. A random fraction is drawn: below `repeatingBelow`, the
- * run repeats its recent steps; below `faultlessBelow`, it takes random steps without faults; otherwise, each of its
- * steps is a fault with `faultChance`.
+ * How a run that tries to raise a number gets a new strategy. A random fraction is drawn: below
+ * `repeatingBelow`, the run repeats its recent steps; below `faultlessBelow`, it takes random steps
+ * without faults; otherwise, each of its steps is a fault with `faultChance`.
  */
 const newStrategies = { repeatingBelow: 0.5, faultlessBelow: 0.9, faultChance: 0.4 };
 
 /**
- * Takes the short runs of a climb. It remembers where they raise a number to a new highest value or reach an unfamiliar
- * state, so that later runs can start there. Each method that takes a run returns the work of that run.
+ * Takes the short runs of a climb. It remembers where they raise a number to a new highest value or
+ * reach an unfamiliar state, so that later runs can start there. Each method that takes a run
+ * returns the work of that run.
  */
 export class Climber {
   readonly runs: CheckedRuns;
@@ -88,15 +100,15 @@ export class Climber {
     this.histories = new RecordHistories(runs);
     this.regions = new Regions(runs, this.random);
     this.starts = runs.starts();
-    // A region keeps one state for each key, and states that differ only in their numbers usually share a key. Use each
-    // initial state's index as its key instead, so that all of them are kept.
+    // A region keeps one state for each key, and states that differ only in their numbers usually
+    // share a key. Use each initial state's index as its key instead, so that all of them are kept.
     for (const [index, run] of this.starts.entries())
       if (run?.isOutside === false) this.regions.start.add(run, index);
   }
 
   /**
-   * After this many steps without a new highest value, a run gives up on raising a number. The limit grows with the
-   * number of processes and the longest timeout.
+   * After this many steps without a new highest value, a run gives up on raising a number. The
+   * limit grows with the number of processes and the longest timeout.
    */
   get patience(): number {
     const { stateSlots } = this.runs.system;
@@ -132,8 +144,8 @@ export class Climber {
   }
 
   /**
-   * Takes a short run, perhaps with faults. Now and then, the run is long enough for the processes to empty a long
-   * queue.
+   * Takes a short run, perhaps with faults. Now and then, the run is long enough for the processes
+   * to empty a long queue.
    */
   wander(start: LinkedRun, { region, goesOn }: Partial<WalkOptions> = {}): Pausable<number> {
     const { random } = this;
@@ -149,13 +161,14 @@ export class Climber {
   }
 
   /**
-   * Takes one run that tries to raise a number above its highest value so far. The state with that value may be a dead
-   * end, so the more runs have failed, the lower the value from which this run starts.
+   * Takes one run that tries to raise a number above its highest value so far. The state with that
+   * value may be a dead end, so the more runs have failed, the lower the value from which this run
+   * starts.
    *
-   * @param kind - What the number is. `measure`: a number in the states, to whose history all runs of the climb add.
-   *   `copy`: the same, but with a temporary history; the run ends where the value is `-Infinity`. `wait`: how many
-   *   fair rounds the run has stayed away from a liveness goal. With the last two, only this method adds to the
-   *   history.
+   * @param kind - What the number is. `measure`: a number in the states, to whose history all runs
+   *   of the climb add. `copy`: the same, but with a temporary history; the run ends where the
+   *   value is `-Infinity`. `wait`: how many fair rounds the run has stayed away from a liveness
+   *   goal. With the last two, only this method adds to the history.
    */
   *raise(history: RecordHistory, kind: 'measure' | 'copy' | 'wait' = 'measure'): Pausable<number> {
     const { random, runs } = this;
@@ -185,8 +198,9 @@ export class Climber {
         return false;
       const idle = run.length - last.length;
       if (run.wait === undefined) return idle < patience;
-      // If messages pile up, as when retries multiply, each fair round costs more than the last. So end the run once it
-      // has set a new record of fair rounds, and let the caller check the work against its limit.
+      // If messages pile up, as when retries multiply, each fair round costs more than the last. So
+      // end the run once it has set a new record of fair rounds, and let the caller check the work
+      // against its limit.
       if (records.length > height && run.wait.backlog > usual) return false;
       const idleMax = failures === 0 ? quietStepsMax : patience + 2 * gap;
       return (

@@ -1,5 +1,6 @@
 /**
- * Follows a liveness property along a single run, and counts how long the run has waited for the goal of the property.
+ * Follows a liveness property along a single run, and counts how long the run has waited for the
+ * goal of the property.
  */
 import { acceptsLasso, sureStates, type Lasso } from '../../engine/explore/liveness/find-lasso.ts';
 import { AutomatonMoves } from '../../engine/explore/liveness/product.ts';
@@ -15,35 +16,40 @@ import { hasTrait } from '../../protocol/property-scopes.ts';
 import type { QuietState } from './quiet-search.ts';
 
 /**
- * How long a run has waited for the goal of a liveness property, in fair rounds. A *fair round* ends once every action
- * that fairness demanded at its start has been taken or disabled.
+ * How long a run has waited for the goal of a liveness property, in fair rounds. A *fair round*
+ * ends once every action that fairness demanded at its start has been taken or disabled.
  */
 export interface GoalWait {
   readonly goal: RunGoal;
   readonly rounds: number;
   /**
-   * The states that the property's automaton can be in, counting only its paths that haven't seen the goal since the
-   * run began to wait for it.
+   * The states that the property's automaton can be in, counting only its paths that haven't seen
+   * the goal since the run began to wait for it.
    */
   readonly automatonStates: readonly number[];
   /**
-   * The states that the property's automaton can be in after passing an accepting state in the current fair round. The
-   * round only counts as spent waiting for the goal once there is such a state.
+   * The states that the property's automaton can be in after passing an accepting state in the
+   * current fair round. The round only counts as spent waiting for the goal once there is such a
+   * state.
    */
   readonly accepted: readonly number[];
   /**
-   * The fairness classes (groups of actions that fairness treats as one) that the current fair round still has to take.
+   * The fairness classes (groups of actions that fairness treats as one) that the current fair
+   * round still has to take.
    */
   readonly owed: readonly number[];
   /** The number of steps in the current fair round. */
   readonly age: number;
-  /** The number of steps since the run last took an action that the current fair round still had to take. */
+  /**
+   * The number of steps since the run last took an action that the current fair round still had to
+   * take.
+   */
   readonly stalled: number;
   /** The number of messages in flight when the current fair round began. */
   readonly backlog: number;
   /**
-   * For each group of actions with strong fairness, how often it was enabled since it was last taken. Later fair rounds
-   * count more: see `passWeight`.
+   * For each group of actions with strong fairness, how often it was enabled since it was last
+   * taken. Later fair rounds count more: see `passWeight`.
    */
   readonly passedOver: ReadonlyMap<number, number>;
 }
@@ -58,25 +64,26 @@ export function goalsOf(system: System): readonly RunGoal[] {
 }
 
 /**
- * A run that looks for a livelock tracks at most this many groups of strongly fair actions that were enabled but not
- * taken. Older groups are mostly deliveries of messages that no longer exist.
+ * A run that looks for a livelock tracks at most this many groups of strongly fair actions that
+ * were enabled but not taken. Older groups are mostly deliveries of messages that no longer exist.
  */
 const passedOverMax = 64;
 /**
- * A run must take an action with strong fairness once that action was enabled but not taken this often. Until then, a
- * fair run may still disable the action for good.
+ * A run must take an action with strong fairness once that action was enabled but not taken this
+ * often. Until then, a fair run may still disable the action for good.
  */
 const passesMax = 64;
 
 /**
- * Skipping an enabled, strongly fair action counts more toward `passesMax` the longer a run has waited for its goal: 1
- * at first, 1 more for every `rounds` fair rounds, and at most `max`.
+ * Skipping an enabled, strongly fair action counts more toward `passesMax` the longer a run has
+ * waited for its goal: 1 at first, 1 more for every `rounds` fair rounds, and at most `max`.
  */
 const passWeight = { rounds: 50, max: 16 };
 
 /**
- * Follows the automaton of a liveness property along runs. The automaton accepts the violating behaviors, so a run is
- * still waiting for the goal as long as the automaton keeps passing accepting states.
+ * Follows the automaton of a liveness property along runs. The automaton accepts the violating
+ * behaviors, so a run is still waiting for the goal as long as the automaton keeps passing
+ * accepting states.
  */
 export class RunGoal {
   readonly name: string;
@@ -97,8 +104,8 @@ export class RunGoal {
   }
 
   /**
-   * The states of the automaton after it has read the system state `words`. Pass undefined for the first state of a
-   * run.
+   * The states of the automaton after it has read the system state `words`. Pass undefined for the
+   * first state of a run.
    */
   automatonStatesAfter(
     automatonStates: readonly number[] | undefined,
@@ -117,8 +124,8 @@ export class RunGoal {
   }
 
   /**
-   * Whether a run may stay in the state `slots` forever, because fairness demands no step from there, and doing so
-   * violates the liveness property.
+   * Whether a run may stay in the state `slots` forever, because fairness demands no step from
+   * there, and doing so violates the liveness property.
    */
   mayStayWithout(
     automatonStates: readonly number[],
@@ -134,7 +141,8 @@ export class RunGoal {
   }
 
   /**
-   * A fair cycle among some states that violates the property, and a path to that cycle from the first of these states.
+   * A fair cycle among some states that violates the property, and a path to that cycle from the
+   * first of these states.
    *
    * @param automatonStates - The states of the automaton before it reads the first state.
    */
@@ -173,8 +181,8 @@ export class RunGoal {
   }
 
   /**
-   * Starts counting the fair rounds for which a run waits for the goal, given all current states of the automaton.
-   * Undefined if none of them is accepting, which means that the run isn't waiting.
+   * Starts counting the fair rounds for which a run waits for the goal, given all current states of
+   * the automaton. Undefined if none of them is accepting, which means that the run isn't waiting.
    */
   waitAt(all: readonly number[]): GoalWait | undefined {
     const automatonStates = this.#accepting(all);
@@ -193,9 +201,9 @@ export class RunGoal {
   }
 
   /**
-   * Updates which actions the current fair round still has to take, given the steps that are enabled in a state. A new
-   * fair round has to take all enabled fair actions. An action that is disabled is dropped, unless it has strong
-   * fairness and was skipped too often.
+   * Updates which actions the current fair round still has to take, given the steps that are
+   * enabled in a state. A new fair round has to take all enabled fair actions. An action that is
+   * disabled is dropped, unless it has strong fairness and was skipped too often.
    */
   waitAmong(wait: GoalWait, slots: Int32Array, steps: readonly SystemStep[]): GoalWait {
     const { isStrong } = this.fair;
@@ -203,8 +211,8 @@ export class RunGoal {
     const passedOver = new Map([...wait.passedOver].slice(-passedOverMax));
     const owed = new Set(wait.owed.length === 0 ? enabled : wait.owed);
     const isOverdue = (one: number) => (passedOver.get(one) ?? 0) > passesMax;
-    // Skipping a strongly fair action counts more in later fair rounds, so that the run has to take even a rarely
-    // enabled action before the climb's work is used up.
+    // Skipping a strongly fair action counts more in later fair rounds, so that the run has to take
+    // even a rarely enabled action before the climb's work is used up.
     const passes = Math.min(passWeight.max, 1 + wait.rounds / passWeight.rounds);
     for (const one of enabled) {
       if (isStrong[one]!) passedOver.set(one, (passedOver.get(one) ?? 0) + passes);
@@ -215,8 +223,8 @@ export class RunGoal {
   }
 
   /**
-   * Updates the count of fair rounds, and what the current one still has to take, for one more step of the run. Pass
-   * the result of {@link waitAmong}. Undefined if the step reaches the goal.
+   * Updates the count of fair rounds, and what the current one still has to take, for one more step
+   * of the run. Pass the result of {@link waitAmong}. Undefined if the step reaches the goal.
    */
   waitAfter(wait: GoalWait, { id, slots }: SystemStep): GoalWait | undefined {
     const words = packedState(this.#system, slots);
@@ -245,8 +253,8 @@ export class RunGoal {
   }
 
   /**
-   * The ids of the groups of fair actions that force a run to leave a state: those that are enabled, unless a
-   * stuttering step already satisfies their fairness.
+   * The ids of the groups of fair actions that force a run to leave a state: those that are
+   * enabled, unless a stuttering step already satisfies their fairness.
    */
   #demanded(slots: Int32Array, steps: readonly SystemStep[]): ReadonlySet<number> {
     const classes = new Set<number>();

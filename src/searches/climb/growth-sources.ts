@@ -1,30 +1,40 @@
-/** Finds the stimuli and timers that make a number grow, by reading the run in which that number got highest. */
+/**
+ * Finds the stimuli and timers that make a number grow, by reading the run in which that number got
+ * highest.
+ */
 import { sourceOf, type GrowthSource } from '../growth.ts';
 import type { MeasureHistory } from './record-histories.ts';
 import type { CheckedRuns, LinkedRun } from './checked-runs.ts';
 
 /**
- * To find what makes a number grow, at most this many steps are read, from the end of the run in which it got highest.
+ * To find what makes a number grow, at most this many steps are read, from the end of the run in
+ * which it got highest.
  */
 const stepsMax = 1000;
 
-/** How often one stimulus or timer occurs in a run, and how many rises of the growing number it precedes. */
+/**
+ * How often one stimulus or timer occurs in a run, and how many rises of the growing number it
+ * precedes.
+ */
 interface SourceTally {
   source: GrowthSource;
   /**
-   * How many rises of the growing number this stimulus or timer precedes. The run is cut into stretches wherever the
-   * number reaches a new highest value, and each stretch in which the stimulus or timer occurs counts once.
+   * How many rises of the growing number this stimulus or timer precedes. The run is cut into
+   * stretches wherever the number reaches a new highest value, and each stretch in which the
+   * stimulus or timer occurs counts once.
    */
   records: number;
   count: number;
-  /** How often the number had reached a new highest value when the stimulus or timer last occurred. */
+  /**
+   * How often the number had reached a new highest value when the stimulus or timer last occurred.
+   */
   lastRecord: number;
 }
 
 /**
- * The stimuli and timers in the later half of the run in which a number got highest, the likeliest cause of its growth
- * first. Those that precede the most rises of the number come first, and of these the rarest. In a tie, the earlier one
- * wins, because it more likely starts a job.
+ * The stimuli and timers in the later half of the run in which a number got highest, the likeliest
+ * cause of its growth first. Those that precede the most rises of the number come first, and of
+ * these the rarest. In a tie, the earlier one wins, because it more likely starts a job.
  */
 export function sourcesOf(
   history: MeasureHistory,

@@ -1,6 +1,6 @@
 /**
- * Explores the states in which a number has its highest value so far. That value may be the number's maximum, such as
- * the last of 12 retries.
+ * Explores the states in which a number has its highest value so far. That value may be the
+ * number's maximum, such as the last of 12 retries.
  */
 import type { Pausable } from '../../engine/explore/pausable.ts';
 import { manyRecords } from './ceiling.ts';
@@ -10,25 +10,32 @@ import type { LinkedRun } from './checked-runs.ts';
 import { released } from './run-strategies.ts';
 
 /**
- * The work for each number that stops at a low maximum: `again` to reach that maximum once more with a smaller state,
- * `top` to explore the states there.
+ * The work for each number that stops at a low maximum: `again` to reach that maximum once more
+ * with a smaller state, `top` to explore the states there.
  */
 const workFor = { again: 100_000, top: 500_000 };
 
-/** A number is skipped if each rise takes this many steps on average, because the runs that raise it are too costly. */
+/**
+ * A number is skipped if each rise takes this many steps on average, because the runs that raise it
+ * are too costly.
+ */
 const stepsPerRecordMax = 100;
 /**
- * The climb next explores the number for which (work so far + `baseWork`) × (length of the run to its highest value) is
- * lowest. Without this term, all unexplored numbers would tie at 0. With it, the shortest run wins.
+ * The climb next explores the number for which (work so far + `baseWork`) × (length of the run to
+ * its highest value) is lowest. Without this term, all unexplored numbers would tie at 0. With it,
+ * the shortest run wins.
  */
 const baseWork = 1000;
 /**
- * When `#climbAgain` raises a number with small states, they may have this many times the data of the state in which
- * the number first rose.
+ * When `#climbAgain` raises a number with small states, they may have this many times the data of
+ * the state in which the number first rose.
  */
 const dataGrowthMax = 1.5;
 
-/** Chooses a number that has risen far, and takes short runs from the state in which that number is highest. */
+/**
+ * Chooses a number that has risen far, and takes short runs from the state in which that number is
+ * highest.
+ */
 export class HighestRecords {
   readonly #climber: Climber;
   readonly #revisited = new Set<MeasureHistory>();
@@ -38,8 +45,8 @@ export class HighestRecords {
   }
 
   /**
-   * Among the numbers in a chart's data that have risen far, the one for which the states at its highest value were
-   * explored least. Numbers that a short run raises are preferred.
+   * Among the numbers in a chart's data that have risen far, the one for which the states at its
+   * highest value were explored least. Numbers that a short run raises are preferred.
    */
   leastExplored(histories: readonly MeasureHistory[]): MeasureHistory | undefined {
     return cheapestOf(
@@ -55,8 +62,9 @@ export class HighestRecords {
   }
 
   /**
-   * Like {@link leastExplored}, among the numbers whose highest value is below `manyRecords`. Such a number may be at
-   * its maximum without the climb knowing it, because long lists have taken most of the work for raising numbers.
+   * Like {@link leastExplored}, among the numbers whose highest value is below `manyRecords`. Such
+   * a number may be at its maximum without the climb knowing it, because long lists have taken most
+   * of the work for raising numbers.
    */
   leastExploredLow(histories: readonly MeasureHistory[]): MeasureHistory | undefined {
     return this.leastExplored(
@@ -65,8 +73,8 @@ export class HighestRecords {
   }
 
   /**
-   * Takes a short run from a state in which a number has its highest value so far. The run ends as soon as the number
-   * falls.
+   * Takes a short run from a state in which a number has its highest value so far. The run ends as
+   * soon as the number falls.
    */
   *stayAt(history: MeasureHistory): Pausable<void> {
     const { random, regions } = this.#climber;
@@ -78,8 +86,9 @@ export class HighestRecords {
   }
 
   /**
-   * Like {@link stayAt}, but the first call looks for a run that reaches the number's highest value without filling any
-   * list. With a long list in the state, a short run would end before the list is processed.
+   * Like {@link stayAt}, but the first call looks for a run that reaches the number's highest value
+   * without filling any list. With a long list in the state, a short run would end before the list
+   * is processed.
    */
   revisit(history: MeasureHistory): Pausable<void> {
     if (history.measure.isLength || this.#revisited.has(history)) return this.stayAt(history);
@@ -88,8 +97,9 @@ export class HighestRecords {
   }
 
   /**
-   * Raises a number once more from its first rise, this time only through states with little data. If such a run
-   * reaches the number's highest value with a smaller state, it replaces the run that is stored for that value.
+   * Raises a number once more from its first rise, this time only through states with little data.
+   * If such a run reaches the number's highest value with a smaller state, it replaces the run that
+   * is stored for that value.
    */
   *#climbAgain(history: MeasureHistory): Pausable<void> {
     const { runs } = this.#climber;

@@ -1,4 +1,7 @@
-/** Looks for livelocks in which no state repeats, by keeping a fair run away from its goal for as long as possible. */
+/**
+ * Looks for livelocks in which no state repeats, by keeping a fair run away from its goal for as
+ * long as possible.
+ */
 import { pathTo } from '../../engine/explore/graph-search.ts';
 import type { Pausable } from '../../engine/explore/pausable.ts';
 import { jsonKey, slotKey } from '../../engine/system/steps.ts';
@@ -13,49 +16,54 @@ import { sizeMax, type CheckedRuns, type LinkedRun } from './checked-runs.ts';
 import { released } from './run-strategies.ts';
 
 /**
- * Limits on work. If a run can still be kept from the liveness goal after the work `wait`, it counts as a livelock. All
- * queued runs together, such as those that the bound of a search has cut off, get the work `suspects`.
+ * Limits on work. If a run can still be kept from the liveness goal after the work `wait`, it
+ * counts as a livelock. All queued runs together, such as those that the bound of a search has cut
+ * off, get the work `suspects`.
  */
 const workFor = { wait: 2_500_000, suspects: 1_000_000 };
 
 /**
- * It isn't unusual for a run to take this many fair rounds to reach a liveness goal, even if all earlier runs were
- * faster.
+ * It isn't unusual for a run to take this many fair rounds to reach a liveness goal, even if all
+ * earlier runs were faster.
  */
 const usualRounds = 64;
 /**
- * A run that is kept from the liveness goal is first checked for a repeated state after this many fair rounds, and
- * again whenever that number has doubled.
+ * A run that is kept from the liveness goal is first checked for a repeated state after this many
+ * fair rounds, and again whenever that number has doubled.
  */
 const firstCycleCheck = 10;
 /**
- * A randomly chosen state is only used as the start of a search for a livelock if it is smaller than this, which leaves
- * the state room to grow.
+ * A randomly chosen state is only used as the start of a search for a livelock if it is smaller
+ * than this, which leaves the state room to grow.
  */
 const startSizeMax = sizeMax / 8;
 
 /**
- * Looks for a livelock of one liveness property, by keeping fair runs away from the goal. The fair rounds are counted
- * separately for each starting state, so that a long but finite job doesn't hide a livelock elsewhere.
+ * Looks for a livelock of one liveness property, by keeping fair runs away from the goal. The fair
+ * rounds are counted separately for each starting state, so that a long but finite job doesn't hide
+ * a livelock elsewhere.
  */
 export class LivelockSearch {
   readonly goal: RunGoal;
   /**
-   * The runs that were still waiting for the liveness goal when the bound of a search cut them off. They are continued
-   * first.
+   * The runs that were still waiting for the liveness goal when the bound of a search cut them off.
+   * They are continued first.
    */
   readonly suspects: ActionPath[] = [];
   /** The apparent livelock, once one is found: a trace that ends with one typical repetition. */
   found: CutOff | undefined;
   readonly #climber: Climber;
   /**
-   * The runs after which `searchQuietly` hit its limit on states without reaching the liveness goal. They are continued
-   * after the `suspects`.
+   * The runs after which `searchQuietly` hit its limit on states without reaching the liveness
+   * goal. They are continued after the `suspects`.
    */
   readonly #starts: LinkedRun[] = [];
   #history: RecordHistory | undefined;
   #suspectsWork = 0;
-  /** The most fair rounds for which any earlier run was kept from the liveness goal, and at least `usualRounds`. */
+  /**
+   * The most fair rounds for which any earlier run was kept from the liveness goal, and at least
+   * `usualRounds`.
+   */
   #roundsMax = usualRounds;
 
   constructor(climber: Climber, goal: RunGoal) {
@@ -68,8 +76,8 @@ export class LivelockSearch {
   }
 
   /**
-   * Whether a run is being kept from the liveness goal, or such runs are queued and their limit on work isn't reached.
-   * This search then goes on even if the rest of the climb has ended.
+   * Whether a run is being kept from the liveness goal, or such runs are queued and their limit on
+   * work isn't reached. This search then goes on even if the rest of the climb has ended.
    */
   get isBusy(): boolean {
     return (
@@ -78,25 +86,33 @@ export class LivelockSearch {
     );
   }
 
-  /** Whether the current run has stayed away from the liveness goal more than twice as long as any earlier run. */
+  /**
+   * Whether the current run has stayed away from the liveness goal more than twice as long as any
+   * earlier run.
+   */
   get isUnusual(): boolean {
     return (this.#history?.records.length ?? 0) > 2 * this.#roundsMax;
   }
 
   /**
-   * Starts counting how long a run waits for the liveness goal. Undefined if the run isn't waiting in its last state.
+   * Starts counting how long a run waits for the liveness goal. Undefined if the run isn't waiting
+   * in its last state.
    */
   waitIn({ automatonStates }: LinkedRun): GoalWait | undefined {
     return this.goal.waitAt(automatonStates[this.#climber.runs.goals.indexOf(this.goal)]!);
   }
 
-  /** Queues a run that is waiting for the liveness goal, so that it is continued before any randomly chosen run. */
+  /**
+   * Queues a run that is waiting for the liveness goal, so that it is continued before any randomly
+   * chosen run.
+   */
   follow(run: LinkedRun): void {
     if (this.#suspectsWork < workFor.suspects) this.#starts.push(run);
   }
 
   /**
-   * Picks a run that waits for the liveness goal, and keeps it from the goal until that fails or looks like a livelock.
+   * Picks a run that waits for the liveness goal, and keeps it from the goal until that fails or
+   * looks like a livelock.
    */
   *prolongOne(): Pausable<void> {
     const { runs, regions, random } = this.#climber;
@@ -123,8 +139,8 @@ export class LivelockSearch {
     }
     const end = runs.unfinished.get(this.goal) ?? (history.isStuck ? undefined : history.top.run);
     const round = end && oneRoundOf(runs, end);
-    // A run from the queue of suspects may have filled a list on purpose, to cross a threshold. Emptying that list
-    // takes long, so don't report a livelock if the run may yet end.
+    // A run from the queue of suspects may have filled a list on purpose, to cross a threshold.
+    // Emptying that list takes long, so don't report a livelock if the run may yet end.
     this.found = suspect && !path && round?.livelock!.mayEnd ? undefined : round;
     if (suspect) this.#suspectsWork += history.work;
     this.#roundsMax = Math.max(this.#roundsMax, history.records.length);
@@ -132,8 +148,8 @@ export class LivelockSearch {
   }
 
   /**
-   * Takes the actions of a path again. Their times are ignored, because the path may be from a search in which times
-   * age.
+   * Takes the actions of a path again. Their times are ignored, because the path may be from a
+   * search in which times age.
    */
   #replay({ initial, actions }: ActionPath): LinkedRun | undefined {
     const { runs, strategies, starts } = this.#climber;
@@ -152,8 +168,8 @@ function roundEnds(end: LinkedRun): readonly LinkedRun[] {
 }
 
 /**
- * Reports a counterexample if a run has returned to an earlier state while waiting for the liveness goal, because the
- * run can repeat that cycle forever.
+ * Reports a counterexample if a run has returned to an earlier state while waiting for the liveness
+ * goal, because the run can repeat that cycle forever.
  */
 function checkForCycle(runs: CheckedRuns, end: LinkedRun): void {
   const firstVisits = new Map<string, number>();
@@ -166,14 +182,20 @@ function checkForCycle(runs: CheckedRuns, end: LinkedRun): void {
   if (cycle !== undefined) runs.checkCycle(end.wait!.goal, ...cycle);
 }
 
-/** To show a livelock, the climb picks a typical stretch of the run from at most this many fair rounds. */
+/**
+ * To show a livelock, the climb picks a typical stretch of the run from at most this many fair
+ * rounds.
+ */
 const roundsMax = 200;
-/** An apparent livelock with fewer fair rounds than this is shown in full, instead of only one typical repetition. */
+/**
+ * An apparent livelock with fewer fair rounds than this is shown in full, instead of only one
+ * typical repetition.
+ */
 const roundsMin = 30;
 
 /**
- * Describes an apparent livelock: its trace up to the first fair round that resembles the last ones, and the numbers
- * that keep changing.
+ * Describes an apparent livelock: its trace up to the first fair round that resembles the last
+ * ones, and the numbers that keep changing.
  */
 function oneRoundOf(runs: CheckedRuns, end: LinkedRun): CutOff {
   const path = pathTo(end);

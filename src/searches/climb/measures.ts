@@ -8,25 +8,28 @@ import { isCollection, isPlain, membersOf } from '../../protocol/values/object-k
 import { combinedHash, hashText } from '../../base/random.ts';
 
 /**
- * A number or a length at one path in the states, which the climb can try to raise. All items of a list share their
- * measures: `rows[].attempts` is one measure, however many rows there are.
+ * A number or a length at one path in the states, which the climb can try to raise. All items of a
+ * list share their measures: `rows[].attempts` is one measure, however many rows there are.
  */
 export interface Measure {
   /** The name for reports, such as `rows[].attempts of db` or `messages to api`. */
   readonly what: string;
   /** The name of the whole field of the context: `rows of db`. */
   readonly field: string;
-  /** Whether the measure is in the data of a chart, in the content of messages, or counts the messages in flight. */
+  /**
+   * Whether the measure is in the data of a chart, in the content of messages, or counts the
+   * messages in flight.
+   */
   readonly source: 'data' | 'content' | 'count';
   readonly isLength: boolean;
   /**
-   * The index in the state's array at which this number or length is found. Each process, monitor and channel has one
-   * such index, its *slot*.
+   * The index in the state's array at which this number or length is found. Each process, monitor
+   * and channel has one such index, its *slot*.
    */
   readonly slot: number;
   /**
-   * A hash that identifies the measure by its name `what`, and by whether it is a length. It is the same for all
-   * processes of a role.
+   * A hash that identifies the measure by its name `what`, and by whether it is a length. It is the
+   * same for all processes of a role.
    */
   readonly hash: number;
 }
@@ -34,7 +37,10 @@ export interface Measure {
 /** The numbers and lengths found in a chart's data, or in the messages in an inbox or a channel. */
 export interface Measurement {
   readonly values: Map<Measure, { min: number; max: number }>;
-  /** A hash of everything but the numbers and lengths, so it is equal for data that differs only in those. */
+  /**
+   * A hash of everything but the numbers and lengths, so it is equal for data that differs only in
+   * those.
+   */
   kind: number;
   /** How many values the chart's data has, or how many messages are in flight. */
   size: number;
@@ -42,16 +48,25 @@ export interface Measurement {
   time: number;
 }
 
-/** In a model with clocks, a number of at least this size is taken for a timestamp, in seconds or milliseconds. */
+/**
+ * In a model with clocks, a number of at least this size is taken for a timestamp, in seconds or
+ * milliseconds.
+ */
 const timeMin = 1e9;
-/** An object's keys beyond this many share one measure. Otherwise, each id that is used as a key would get its own. */
+/**
+ * An object's keys beyond this many share one measure. Otherwise, each id that is used as a key
+ * would get its own.
+ */
 const keysMax = 16;
-/** Values that are nested deeper than this count toward the measures of their ancestor at this depth. */
+/**
+ * Values that are nested deeper than this count toward the measures of their ancestor at this
+ * depth.
+ */
 const levelsMax = 8;
 
 /**
- * A path in the data of one process, monitor or type of message, such as `rows[].attempts`, with the measures of the
- * number and the length found there.
+ * A path in the data of one process, monitor or type of message, such as `rows[].attempts`, with
+ * the measures of the number and the length found there.
  */
 interface DataPath {
   readonly path: string;
@@ -63,7 +78,10 @@ interface DataPath {
   readonly words: Words;
 }
 
-/** A text split into its letters and its numbers, so that the climb can measure the 12 in an id such as `job-12`. */
+/**
+ * A text split into its letters and its numbers, so that the climb can measure the 12 in an id such
+ * as `job-12`.
+ */
 interface TextParts {
   readonly letters: string;
   readonly numbers: readonly number[];
@@ -71,16 +89,19 @@ interface TextParts {
 }
 
 /**
- * Only texts up to this length are cached. The cache is meant for ids, which recur in many states and are rarely
- * longer.
+ * Only texts up to this length are cached. The cache is meant for ids, which recur in many states
+ * and are rarely longer.
  */
 const idLengthMax = 64;
 
-/** In the size of a state, a text counts as one more value for every 2 ** charactersPerValueLog2 characters. */
+/**
+ * In the size of a state, a text counts as one more value for every 2 ** charactersPerValueLog2
+ * characters.
+ */
 const charactersPerValueLog2 = 4;
 /**
- * A text with more characters than this may be growing, so its length is measured. Shorter texts are mostly words such
- * as `paid`.
+ * A text with more characters than this may be growing, so its length is measured. Shorter texts
+ * are mostly words such as `paid`.
  */
 const wordLengthMax = 12;
 /** A field that has held more different texts than this is taken to hold ids. */
@@ -89,23 +110,24 @@ const wordsMax = 12;
 const emptyMeasurement: Measurement = { values: new Map(), kind: 0, size: 0, time: 0 };
 
 /**
- * Reads the numbers and lengths in states. Digits in a text or a key count as a number. Timestamps don't count, because
- * they always rise.
+ * Reads the numbers and lengths in states. Digits in a text or a key count as a number. Timestamps
+ * don't count, because they always rise.
  *
  * Cost: one look at each value of a new local state.
  */
 export class Measures {
   /**
-   * How many values in contexts and messages have been read so far to find numbers and lengths. This counts toward the
-   * climb's work.
+   * How many values in contexts and messages have been read so far to find numbers and lengths.
+   * This counts toward the climb's work.
    */
   visited = 0;
   readonly #stateSlots: StateSlots;
   readonly #hasClocks: boolean;
   readonly #roots = new Map<string, DataPath>();
   /**
-   * Cached measurements. `#data` is indexed by process or monitor and then by local state, `#inFlight` by position in
-   * the state's array and then by the value there, and `#contents` by message.
+   * Cached measurements. `#data` is indexed by process or monitor and then by local state,
+   * `#inFlight` by position in the state's array and then by the value there, and `#contents` by
+   * message.
    */
   readonly #data: Measurement[][] = [];
   readonly #inFlight: Measurement[][] = [];
@@ -127,7 +149,8 @@ export class Measures {
   }
 
   /**
-   * Measures the data of the process or monitor at index `slot` of a state. The result is cached for each local state.
+   * Measures the data of the process or monitor at index `slot` of a state. The result is cached
+   * for each local state.
    */
   dataIn(slots: Int32Array, slot: number): Measurement {
     const value = slots[slot] ?? 0;
@@ -140,8 +163,8 @@ export class Measures {
   }
 
   /**
-   * Measures the messages in the inbox or channel at index `slot` of a state: their count, and the content of the
-   * newest one.
+   * Measures the messages in the inbox or channel at index `slot` of a state: their count, and the
+   * content of the newest one.
    */
   messagesIn(slots: Int32Array, slot: number): Measurement {
     const value = slots[slot] ?? 0;
@@ -220,8 +243,8 @@ export class Measures {
       const number = Number(data);
       if (this.#hasClocks && sinceStart(number) !== undefined)
         measurement.time = Math.max(measurement.time, number);
-      // Skip timestamps, and numbers such as `Number.MAX_SAFE_INTEGER` that stand for "no limit". They would hide all
-      // other values of this field.
+      // Skip timestamps, and numbers such as `Number.MAX_SAFE_INTEGER` that stand for "no limit".
+      // They would hide all other values of this field.
       const isSkipped = this.#hasClocks ? number >= timeMin : number === Number.MAX_SAFE_INTEGER;
       if (Math.abs(number) < Number.MAX_VALUE && !isSkipped)
         note(measurement, dataPath.number, number);
@@ -259,8 +282,8 @@ export class Measures {
     measurement.size += text.length >> charactersPerValueLog2;
     const word = dataPath.words.numberOf(letters);
     this.#facts.add(combinedHash(dataPath.number.hash, word));
-    // Fixed words such as `paid` and `refunded` differ in length too, so only measure the length of a text that may be
-    // growing.
+    // Fixed words such as `paid` and `refunded` differ in length too, so only measure the length of
+    // a text that may be growing.
     if (dataPath.words.areIds || text.length > wordLengthMax)
       note(measurement, dataPath.length, text.length);
     if (dataPath.words.areIds) note(measurement, dataPath.number, dataPath.words.indexOf(text));
@@ -268,8 +291,8 @@ export class Measures {
   }
 
   /**
-   * Splits a text into its digits and the rest. The result is cached, because a long list has the same ids in state
-   * after state.
+   * Splits a text into its digits and the rest. The result is cached, because a long list has the
+   * same ids in state after state.
    */
   #partsOf(text: string): TextParts {
     const known = this.#texts.get(text);
@@ -285,8 +308,8 @@ export class Measures {
 }
 
 /**
- * Collects the texts that one field has held, to tell whether they are a few fixed words, such as `paid` and
- * `refunded`, or ids, of which there are ever more.
+ * Collects the texts that one field has held, to tell whether they are a few fixed words, such as
+ * `paid` and `refunded`, or ids, of which there are ever more.
  */
 export class Words {
   readonly #indices = new Map<string, number>();
@@ -296,16 +319,16 @@ export class Words {
   }
 
   /**
-   * The number of different texts that were seen before this text first appeared. For ids made of letters, it serves as
-   * a counter.
+   * The number of different texts that were seen before this text first appeared. For ids made of
+   * letters, it serves as a counter.
    */
   indexOf(text: string): number {
     return this.#indices.getOrInsertComputed(text, () => this.#indices.size);
   }
 
   /**
-   * Records a text and returns its hash. Returns 0 once the field has held so many different texts that they count as
-   * ids.
+   * Records a text and returns its hash. Returns 0 once the field has held so many different texts
+   * that they count as ids.
    */
   numberOf(text: string): number {
     if (this.areIds) return 0;

@@ -1,4 +1,7 @@
-/** The *quiet search*: a small search of the states that follow a run if no further stimulus or fault occurs. */
+/**
+ * The *quiet search*: a small search of the states that follow a run if no further stimulus or
+ * fault occurs.
+ */
 import { pathTo } from '../../engine/explore/graph-search.ts';
 import type { Pausable } from '../../engine/explore/pausable.ts';
 import { slotKey, type SystemStep } from '../../engine/system/steps.ts';
@@ -8,33 +11,40 @@ import type { LivelockSearch } from './livelock.ts';
 import type { LinkedRun } from './checked-runs.ts';
 import { released } from './run-strategies.ts';
 
-/** A state that `searchQuietly` has visited: the run that leads to it, and all steps that are enabled in it. */
+/**
+ * A state that `searchQuietly` has visited: the run that leads to it, and all steps that are
+ * enabled in it.
+ */
 export interface QuietState {
   readonly run: LinkedRun;
   readonly steps: readonly SystemStep[];
 }
 
 /**
- * `searchQuietly` may visit at least this many states. If the model doesn't allow skipping ticks, the limit is at least
- * `Climber.patience`, so that timeouts can fire.
+ * `searchQuietly` may visit at least this many states. If the model doesn't allow skipping ticks,
+ * the limit is at least `Climber.patience`, so that timeouts can fire.
  */
 const statesMin = 60;
 /**
- * The extra states that `searchQuietly` may visit for each item of a full list, such as a pool of connections.
- * Replacing an item takes a tick, a timeout, a request and a reply; the rest is a margin.
+ * The extra states that `searchQuietly` may visit for each item of a full list, such as a pool of
+ * connections. Replacing an item takes a tick, a timeout, a request and a reply; the rest is a
+ * margin.
  */
 const statesPerItem = 6;
-/** `searchQuietly` may visit enough extra states to deliver up to this many messages in flight, and their replies. */
+/**
+ * `searchQuietly` may visit enough extra states to deliver up to this many messages in flight, and
+ * their replies.
+ */
 const backlogMax = 300;
 /**
- * The climb tries at most this many different stimuli from one state, and about as many that differ only in their
- * numbers and ids.
+ * The climb tries at most this many different stimuli from one state, and about as many that differ
+ * only in their numbers and ids.
  */
 export const stimuliMax = 3;
 
 /**
- * Calls {@link searchQuietly} at the end of a run, and after each of a few further stimuli. Once a run has crossed a
- * threshold, most bugs need at most one more request.
+ * Calls {@link searchQuietly} at the end of a run, and after each of a few further stimuli. Once a
+ * run has crossed a threshold, most bugs need at most one more request.
  *
  * @returns The work of the searches.
  */
@@ -54,8 +64,8 @@ export function* probe(
 }
 
 /**
- * Picks up to `stimuliMax` stimuli that change the last state of a run, other than its last action. It prefers stimuli
- * of different kinds.
+ * Picks up to `stimuliMax` stimuli that change the last state of a run, other than its last action.
+ * It prefers stimuli of different kinds.
  */
 export function otherStimuli({ runs, random }: Climber, run: LinkedRun): readonly SystemStep[] {
   const steps = stimuliAmong(runs.stepsFrom(run), run).filter(({ id }) => id !== run.action);
@@ -71,10 +81,11 @@ export function stimuliAmong(steps: readonly SystemStep[], from: LinkedRun): rea
 }
 
 /**
- * Visits the states that follow a run without stimuli and faults, and looks for fair cycles among them. After a
- * threshold, a livelock often shows only once no more requests arrive.
+ * Visits the states that follow a run without stimuli and faults, and looks for fair cycles among
+ * them. After a threshold, a livelock often shows only once no more requests arrive.
  *
- * @param items - The length of a list that is full. The processes get the time to replace each item.
+ * @param items - The length of a list that is full. The processes get the time to replace each
+ *   item.
  * @returns The work of the search.
  *
  * Cost: one expansion for each state, and that of `findLasso` for each goal.
@@ -103,7 +114,8 @@ export function* searchQuietly(
       ({ id, action }) => action.kind !== 'stimulus' && system.roleOf(id) !== 'fault',
     );
     const stretch = quiet.every(({ action }) => action.kind === 'tick') && runs.stretchFrom(run);
-    // A state without steps is left out: it was checked when it was expanded, and may be the result of an error.
+    // A state without steps is left out: it was checked when it was expanded, and may be the result
+    // of an error.
     if (steps.length > 0) states.push({ run, steps: stretch ? [...steps, stretch] : steps });
     for (const step of stretch && steps.length > 0 ? [stretch] : quiet) {
       const key = slotKey(step.slots);

@@ -14,20 +14,20 @@ export interface FoundOnPath extends FoundInRun {
 }
 
 /**
- * The estimated work of each run that fast-check has chosen, and of each of its steps, not counting charts and
- * properties.
+ * The estimated work of each run that fast-check has chosen, and of each of its steps, not counting
+ * charts and properties.
  */
 const workPer = { run: 300, step: 3 };
 /**
- * The maximum work for runs from rare states, per run that fast-check has chosen. Without this limit, the test of a
- * costly model could exceed the test runner's timeout.
+ * The maximum work for runs from rare states, per run that fast-check has chosen. Without this
+ * limit, the test of a costly model could exceed the test runner's timeout.
  */
 const addedWorkMax = 1200;
 
 /**
- * Adds short runs from rare states to the runs that fast-check has chosen, for at most about as much work as those
- * took. The work is counted and not timed, so the result depends only on the options. Each run that seems to violate a
- * property is repeated and judged by `chosen`.
+ * Adds short runs from rare states to the runs that fast-check has chosen, for at most about as
+ * much work as those took. The work is counted and not timed, so the result depends only on the
+ * options. Each run that seems to violate a property is repeated and judged by `chosen`.
  *
  * @throws SpecError for an error in a chart or a property.
  */
@@ -45,9 +45,9 @@ export function takeRareRuns(
   const hasLiveness = Object.values(model.properties).some((one) => hasTrait(one, 'hasLasso'));
   let sideEffect: FoundOnPath | undefined;
   while (readWork() < workMax && !isOver()) {
-    // Liveness is judged on a whole run, which is much longer than the few steps that are added to it here. So only
-    // some runs are replayed to judge liveness. Decide that before taking the run: deciding afterwards would skip the
-    // runs that are stuck at once and add no steps.
+    // Liveness is judged on a whole run, which is much longer than the few steps that are added to
+    // it here. So only some runs are replayed to judge liveness. Decide that before taking the run:
+    // deciding afterwards would skip the runs that are stuck at once and add no steps.
     const isRepeated = hasLiveness && chosen.steps - stepsBefore < runs.stepCount / 2;
     const run = rare.takeRun();
     const suspects = runs.findings.splice(0).map(({ about, end, trace }) => {
@@ -67,14 +67,17 @@ export function takeRareRuns(
 }
 
 /**
- * Whether a path is from {@link takeRareRuns}, and not from fast-check. It lists the choice of the initial state and of
- * each step.
+ * Whether a path is from {@link takeRareRuns}, and not from fast-check. It lists the choice of the
+ * initial state and of each step.
  */
 export function isRarePath(path: string): boolean {
   return /^steps(:\d+)+$/.test(path);
 }
 
-/** Replays the run that a `path` from {@link takeRareRuns} describes, and returns its violation, if any. */
+/**
+ * Replays the run that a `path` from {@link takeRareRuns} describes, and returns its violation, if
+ * any.
+ */
 export function followRarePath(chosen: ChosenRuns, path: string): FoundInRun | undefined {
   const ranks = path.split(':').slice(1).map(Number);
   return chosen.walk((actions) => chosen.rank(actions)[ranks.shift() ?? -1]) ?? chosen.sideEffect;

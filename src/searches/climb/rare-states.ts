@@ -7,13 +7,13 @@ import { RunStrategies } from './run-strategies.ts';
 /** The number of steps that a run takes from the rarely visited state at which it starts. */
 const stepsPerRun = 12;
 /**
- * How a rare state is drawn: the least visited of 20 candidates. States that were found early are no likelier
- * candidates than later ones.
+ * How a rare state is drawn: the least visited of 20 candidates. States that were found early are
+ * no likelier candidates than later ones.
  */
 const sampling = { count: 20, earlyBias: 1 };
 /**
- * The search stops after this many runs per known combination of local states, because a small model is then unlikely
- * to have more.
+ * The search stops after this many runs per known combination of local states, because a small
+ * model is then unlikely to have more.
  */
 const runsPerCombination = 30;
 
@@ -21,12 +21,13 @@ const runsPerCombination = 30;
 const lookupWork = 0.1;
 
 /**
- * Takes short runs that go on from rare combinations of local states. A bug that needs three unlikely events then takes
- * about the sum of the steps that each event needs, and not their product.
+ * Takes short runs that go on from rare combinations of local states. A bug that needs three
+ * unlikely events then takes about the sum of the steps that each event needs, and not their
+ * product.
  *
- * For half of the runs, a combination consists of all processes, ignoring the numbers in their data, because a growing
- * id makes every state rare. For the others, it is a pair of processes, including their numbers, because with many
- * processes every whole combination is rare.
+ * For half of the runs, a combination consists of all processes, ignoring the numbers in their
+ * data, because a growing id makes every state rare. For the others, it is a pair of processes,
+ * including their numbers, because with many processes every whole combination is rare.
  *
  * Cost: for each step that a run could take, one lookup per process.
  * Source: Ecoffet et al., "First return, then explore", Nature 590, 2021.
@@ -40,8 +41,8 @@ export class RareStates {
   readonly #wholes = new Region(sampling);
   readonly #pairs = new Region(sampling);
   /**
-   * For each process, a hash of its role. When the climb counts how rare a combination of local states is, it doesn't
-   * tell the processes of one role apart.
+   * For each process, a hash of its role. When the climb counts how rare a combination of local
+   * states is, it doesn't tell the processes of one role apart.
    */
   readonly #roles: readonly number[];
   readonly #hashes = new Map<Measurement, number>();
@@ -64,16 +65,16 @@ export class RareStates {
   }
 
   /**
-   * Takes one more run from a rare state. Undefined if so many runs were taken that new combinations of local states
-   * are unlikely.
+   * Takes one more run from a rare state. Undefined if so many runs were taken that new
+   * combinations of local states are unlikely.
    */
   takeRun(): LinkedRun | undefined {
     this.#runCount += 1;
     const runsMax = runsPerCombination * (this.#wholes.size + this.#pairs.size);
     let run = (this.#runCount % 2 === 0 ? this.#wholes : this.#pairs).draw(this.#random);
     if (run === undefined || this.#runCount > runsMax) return undefined;
-    // Turn off the rule that delivers messages first when many are in flight. In a network that keeps delivered
-    // messages, many are always in flight, so the run would do nothing but deliver.
+    // Turn off the rule that delivers messages first when many are in flight. In a network that
+    // keeps delivered messages, many are always in flight, so the run would do nothing but deliver.
     const strategy = { ...this.#strategies.wandering(this.#faultWeight), limitsBacklog: false };
     for (const end = Math.min(run.length + stepsPerRun, this.#stepsMax); run.length < end;) {
       const steps = this.#runs.stepsFrom(run);
@@ -103,7 +104,10 @@ export class RareStates {
     this.#lookupCount += locals.length;
   }
 
-  /** A hash of a process's local state that, unlike `Measurement.kind`, also depends on its numbers and lengths. */
+  /**
+   * A hash of a process's local state that, unlike `Measurement.kind`, also depends on its numbers
+   * and lengths.
+   */
   #hashOf(local: Measurement, slot: number): number {
     return this.#hashes.getOrInsertComputed(local, () =>
       [...local.values].reduce(

@@ -22,7 +22,9 @@ const protocol = defineProtocol({
   roles: () => ({ counter: role(counter, { stimuli: ['add', 'double', 'reset'] }) }),
 });
 
-/** Takes each list of events as a run from the initial state, and returns the records of the count. */
+/**
+ * Takes each list of events as a run from the initial state, and returns the records of the count.
+ */
 function recordsAfter(...scripts: readonly (readonly string[])[]) {
   const system = new System(modelOf(protocol));
   const runs = new CheckedRuns(system, {});

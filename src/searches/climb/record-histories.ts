@@ -1,4 +1,7 @@
-/** Remembers, for each number and length in the states, the runs that have raised it to a new highest value. */
+/**
+ * Remembers, for each number and length in the states, the runs that have raised it to a new
+ * highest value.
+ */
 import type { Measure, Measurement } from './measures.ts';
 import type { LinkedRun, CheckedRuns } from './checked-runs.ts';
 import type { RunStrategy } from './run-strategies.ts';
@@ -10,32 +13,35 @@ export interface RecordRun {
 }
 
 /**
- * A number counts as having reached its maximum once enough runs in a row have failed to raise it: `failuresMin`, plus
- * one for each time that it has reached a new highest value, but at most `failuresMax`.
+ * A number counts as having reached its maximum once enough runs in a row have failed to raise it:
+ * `failuresMin`, plus one for each time that it has reached a new highest value, but at most
+ * `failuresMax`.
  */
 const failuresMin = 3;
 const failuresMax = 30;
 
 /**
- * Each new highest value of a number counts as this much work spent on that number. Otherwise, numbers that rise
- * together, such as a log's length and its last index, would each get a full share of the runs.
+ * Each new highest value of a number counts as this much work spent on that number. Otherwise,
+ * numbers that rise together, such as a log's length and its last index, would each get a full
+ * share of the runs.
  */
 const recordWork = 100;
 
 /**
- * A number that has reached a new highest value this often has risen further than the counts and indices of most finite
- * models.
+ * A number that has reached a new highest value this often has risen further than the counts and
+ * indices of most finite models.
  */
 const highRecordsMin = 10;
 /**
- * Multiplies the cost of raising a number, so that the climb prefers lengths, and counters that also fall. Thresholds
- * are mostly about those, and rarely about ids (`otherData`) or copies of a number in messages (`copy`).
+ * Multiplies the cost of raising a number, so that the climb prefers lengths, and counters that
+ * also fall. Thresholds are mostly about those, and rarely about ids (`otherData`) or copies of a
+ * number in messages (`copy`).
  */
 const costFactor = { lengthOrCounter: 1, otherData: 3, copy: 16 };
 
 /**
- * The runs that have raised one number to a new highest value, from the lowest value up, and statistics on the attempts
- * to raise it further.
+ * The runs that have raised one number to a new highest value, from the lowest value up, and
+ * statistics on the attempts to raise it further.
  */
 export class RecordHistory {
   readonly records: RecordRun[] = [];
@@ -45,13 +51,13 @@ export class RecordHistory {
   /** How many runs have failed to raise the number since it last reached a new highest value. */
   failures = 0;
   /**
-   * Whether the number rises only rarely, such as once per job. A run that tries to raise it then gets extra steps:
-   * twice as many as the previous rise took.
+   * Whether the number rises only rarely, such as once per job. A run that tries to raise it then
+   * gets extra steps: twice as many as the previous rise took.
    */
   isSlow = false;
   /**
-   * How many runs have tried faults from a state in which this number had reached a new highest value, and their total
-   * work.
+   * How many runs have tried faults from a state in which this number had reached a new highest
+   * value, and their total work.
    */
   readonly faultRuns = { count: 0, work: 0 };
   /** The strategy that has raised the number most often per unit of work. */
@@ -67,19 +73,25 @@ export class RecordHistory {
   }
 
   /**
-   * Whether the number has reached a new highest value at least `highRecordsMin` times. The counts and indices of most
-   * finite models stop rising before that.
+   * Whether the number has reached a new highest value at least `highRecordsMin` times. The counts
+   * and indices of most finite models stop rising before that.
    */
   get isHigh(): boolean {
     return this.records.length >= highRecordsMin;
   }
 
-  /** Whether so many runs in a row have failed to raise the number that it seems to be at its maximum. */
+  /**
+   * Whether so many runs in a row have failed to raise the number that it seems to be at its
+   * maximum.
+   */
   get isStuck(): boolean {
     return this.failures >= Math.min(failuresMin + this.records.length, failuresMax);
   }
 
-  /** Updates the statistics after a run with `strategy` has raised the number to a new highest value `gained` times. */
+  /**
+   * Updates the statistics after a run with `strategy` has raised the number to a new highest value
+   * `gained` times.
+   */
   noteTry(strategy: RunStrategy, gained: number, work: number): void {
     this.work += work;
     if (gained === 0) this.failures += 1;
@@ -88,8 +100,9 @@ export class RecordHistory {
   }
 
   /**
-   * Adds a run if the number is higher at its end than ever before. A run that only equals the highest value replaces
-   * the stored run if its state is smaller, or if the states are equally large and the run is shorter.
+   * Adds a run if the number is higher at its end than ever before. A run that only equals the
+   * highest value replaces the stored run if its state is smaller, or if the states are equally
+   * large and the run is shorter.
    */
   offer(run: LinkedRun, runs: CheckedRuns): void {
     const value = this.valueOf(run);
@@ -99,8 +112,8 @@ export class RecordHistory {
       this.failures = 0;
       return;
     }
-    // Among runs that reach the same highest value, keep the one with the smaller state, whose steps are cheaper. In a
-    // tie, keep the shorter run, which makes a shorter counterexample.
+    // Among runs that reach the same highest value, keep the one with the smaller state, whose
+    // steps are cheaper. In a tie, keep the shorter run, which makes a shorter counterexample.
     if (
       value === top.value &&
       (runs.sizeOf(run) - runs.sizeOf(top.run) || run.length - top.run.length) < 0
@@ -116,14 +129,14 @@ export interface MeasureHistory extends RecordHistory {
 }
 
 /**
- * The record histories of all measures that have changed. A measure can have one for its value, and one for how often
- * it has fallen in a row, as in a countdown.
+ * The record histories of all measures that have changed. A measure can have one for its value, and
+ * one for how often it has fallen in a row, as in a countdown.
  */
 export class RecordHistories {
   readonly all: MeasureHistory[] = [];
   /**
-   * The measures that have fallen in a run without a fault. Thresholds are more often about such counters than about
-   * ids, which only rise.
+   * The measures that have fallen in a run without a fault. Thresholds are more often about such
+   * counters than about ids, which only rise.
    */
   readonly #fallen = new Set<Measure>();
   readonly #runs: CheckedRuns;
@@ -137,12 +150,13 @@ export class RecordHistories {
   }
 
   /**
-   * The number with the lowest cost is raised next. Numbers that have risen only a few times are cheaper, or one long
-   * list would take all the work. Numbers that runs keep failing to raise cost more.
+   * The number with the lowest cost is raised next. Numbers that have risen only a few times are
+   * cheaper, or one long list would take all the work. Numbers that runs keep failing to raise cost
+   * more.
    */
   costOf({ work, records: { length }, failures, measure, isDisturbed }: MeasureHistory): number {
-    // Numbers in messages are mostly copies of numbers in the data. In runs with a disturbance, the numbers in the
-    // items of lists count as copies too.
+    // Numbers in messages are mostly copies of numbers in the data. In runs with a disturbance, the
+    // numbers in the items of lists count as copies too.
     const isCopy = measure.source !== 'data' || (isDisturbed && measure.what.includes('[]'));
     const isLengthOrCounter = measure.isLength || this.#fallen.has(measure);
     const ownFactor = isLengthOrCounter ? costFactor.lengthOrCounter : costFactor.otherData;
@@ -152,7 +166,10 @@ export class RecordHistories {
     );
   }
 
-  /** Adds a run to the record history of each measure that its last step has raised to a new highest value. */
+  /**
+   * Adds a run to the record history of each measure that its last step has raised to a new highest
+   * value.
+   */
   note(run: LinkedRun): void {
     const { measures } = this.#runs;
     const before = run.before!.slots;
@@ -160,7 +177,8 @@ export class RecordHistories {
     for (let slot = 0; slot < after.length; slot += 1) {
       if (after[slot] === (before[slot] ?? 0)) continue;
       this.#compare(run, measures.dataIn(before, slot), measures.dataIn(after, slot));
-      // Messages always accumulate while a run holds steps back, so their growth means nothing then.
+      // Messages always accumulate while a run holds steps back, so their growth means nothing
+      // then.
       if (run.disturbance?.isHeld === undefined)
         this.#compare(run, measures.messagesIn(before, slot), measures.messagesIn(after, slot));
     }
@@ -182,7 +200,8 @@ export class RecordHistories {
     const before = run.falls.get(measure) ?? 0;
     const falls = hasFallen ? before + 1 : 0;
     if (falls !== before) run.falls = new Map(run.falls).set(measure, falls);
-    // Track a number as a countdown only once it has fallen twice in a row. A single fall is usually a reset.
+    // Track a number as a countdown only once it has fallen twice in a row. A single fall is
+    // usually a reset.
     if (falls > 1) this.#offer(run, measure, 'down');
   }
 

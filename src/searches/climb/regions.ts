@@ -1,6 +1,7 @@
 /**
- * Groups the states that the climb has seen by the threshold that they follow, and then into *kinds*: states that
- * differ only in their numbers. The climb can then go on from rarely visited kinds.
+ * Groups the states that the climb has seen by the threshold that they follow, and then into
+ * *kinds*: states that differ only in their numbers. The climb can then go on from rarely visited
+ * kinds.
  */
 import { absent, PairMap } from '../../engine/explore/pair-map.ts';
 import { eventShape } from '../../engine/system/action.ts';
@@ -12,7 +13,8 @@ import { Words, type Measurement } from './measures.ts';
 import type { LinkedRun, CheckedRuns } from './checked-runs.ts';
 
 /**
- * A group of states that differ only in their numbers: the shortest run to one of them, and how often it was visited.
+ * A group of states that differ only in their numbers: the shortest run to one of them, and how
+ * often it was visited.
  */
 interface Cell {
   run: LinkedRun;
@@ -20,42 +22,54 @@ interface Cell {
 }
 
 /**
- * How `Region.draw` picks a rarely visited group of similar states: it draws some candidates at random, and takes the
- * least visited.
+ * How `Region.draw` picks a rarely visited group of similar states: it draws some candidates at
+ * random, and takes the least visited.
  */
 interface Sampling {
-  /** How many groups of similar states `Region.draw` draws, to pick the least visited of them. At most `drawsMax`. */
+  /**
+   * How many groups of similar states `Region.draw` draws, to pick the least visited of them. At
+   * most `drawsMax`.
+   */
   readonly count: number;
   /**
-   * With 1, all groups of similar states are equally likely candidates. A higher value prefers the groups that were
-   * found first.
+   * With 1, all groups of similar states are equally likely candidates. A higher value prefers the
+   * groups that were found first.
    */
   readonly earlyBias: number;
 }
 
-/** `Region.draw` gives up after this many random draws, even if too few candidates have passed `isWanted`. */
+/**
+ * `Region.draw` gives up after this many random draws, even if too few candidates have passed
+ * `isWanted`.
+ */
 const drawsMax = 32;
 /**
- * `Region.draw` prefers rarely visited groups of similar states. A run that passes through a group counts as this
- * fraction of a visit. A run that starts there counts as 1.
+ * `Region.draw` prefers rarely visited groups of similar states. A run that passes through a group
+ * counts as this fraction of a visit. A run that starts there counts as 1.
  */
 const passingVisit = 0.1;
 
 /**
- * The states that the climb has seen after the initial states or after one threshold. States that differ only in their
- * numbers form a group, of which only the shortest run is kept.
+ * The states that the climb has seen after the initial states or after one threshold. States that
+ * differ only in their numbers form a group, of which only the shortest run is kept.
  */
 export class Region {
   /** The work of the runs that have started from a state in this region. */
   work = 0;
   /**
-   * How many runs have repeated the stimuli that lead to this region's threshold while an earlier message was still in
-   * flight or lost.
+   * How many runs have repeated the stimuli that lead to this region's threshold while an earlier
+   * message was still in flight or lost.
    */
   overtakings = 0;
-  /** The work of the runs that have repeated the steps to this region's threshold, starting from other states. */
+  /**
+   * The work of the runs that have repeated the steps to this region's threshold, starting from
+   * other states.
+   */
   approachWork = 0;
-  /** The shortest run to this region's threshold. Undefined for the region that follows the initial states. */
+  /**
+   * The shortest run to this region's threshold. Undefined for the region that follows the initial
+   * states.
+   */
   approach: LinkedRun | undefined;
   /** The first run that has crossed the threshold. */
   entry: LinkedRun | undefined;
@@ -67,7 +81,9 @@ export class Region {
     this.#sampling = sampling;
   }
 
-  /** The number of states in this region, counting those that differ only in their numbers as one. */
+  /**
+   * The number of states in this region, counting those that differ only in their numbers as one.
+   */
   get size(): number {
     return this.#cells.length;
   }
@@ -91,8 +107,8 @@ export class Region {
   }
 
   /**
-   * Draws a few groups of similar states at random, and returns the run to the least visited group. That counts as a
-   * visit.
+   * Draws a few groups of similar states at random, and returns the run to the least visited group.
+   * That counts as a visit.
    */
   draw(random: Random, isWanted: (run: LinkedRun) => boolean = () => true): LinkedRun | undefined {
     const { count, earlyBias } = this.#sampling;
@@ -110,29 +126,36 @@ export class Region {
 }
 
 /**
- * A new kind of step only counts as crossing a threshold if it takes at least this many steps to get there. Steps that
- * are possible sooner are covered by the search of all short runs.
+ * A new kind of step only counts as crossing a threshold if it takes at least this many steps to
+ * get there. Steps that are possible sooner are covered by the search of all short runs.
  */
 const depthMin = 10;
 
 /**
- * The more steps it takes to reach a threshold, the more work the climb spends on the states after it. For this
- * purpose, a distance counts as at most this many steps.
+ * The more steps it takes to reach a threshold, the more work the climb spends on the states after
+ * it. For this purpose, a distance counts as at most this many steps.
  */
 const weightedDepthMax = 50;
-/** The region of a threshold also gets a state that lies fewer than this many steps before the threshold. */
+/**
+ * The region of a threshold also gets a state that lies fewer than this many steps before the
+ * threshold.
+ */
 const stepsBackMax = 8;
 
 /**
- * Notices where a run crosses a threshold: a step does something that no short run has done. For example, it takes
- * another transition, or empties a list that has only grown so far. The states around such a step get their own region,
- * so they are explored even if they resemble earlier states.
+ * Notices where a run crosses a threshold: a step does something that no short run has done. For
+ * example, it takes another transition, or empties a list that has only grown so far. The states
+ * around such a step get their own region, so they are explored even if they resemble earlier
+ * states.
  */
 export class Regions {
   readonly start = new Region();
   readonly #runs: CheckedRuns;
   readonly #random: Random;
-  /** For each local state and action, the cached result of `#effectsOf`: a hash of what the step does. */
+  /**
+   * For each local state and action, the cached result of `#effectsOf`: a hash of what the step
+   * does.
+   */
   readonly #effects = new PairMap();
   readonly #shapes = new Map<string, Words>();
   readonly #byRun = new WeakMap<LinkedRun, Region>();
@@ -148,8 +171,8 @@ export class Regions {
   }
 
   /**
-   * The region to explore next. Regions far from the start get more work: a step that only a long run can take is more
-   * likely due to a threshold than to a rare interleaving.
+   * The region to explore next. Regions far from the start get more work: a step that only a long
+   * run can take is more likely due to a threshold than to a rare interleaving.
    */
   leastExplored(): Region {
     return (
@@ -161,8 +184,8 @@ export class Regions {
   }
 
   /**
-   * Picks a region at random. Half of the time, it is the one with the states before any threshold, and otherwise one
-   * with the states after a threshold.
+   * Picks a region at random. Half of the time, it is the one with the states before any threshold,
+   * and otherwise one with the states after a threshold.
    */
   any(): Region {
     const regions = this.behindThresholds;
@@ -177,8 +200,8 @@ export class Regions {
   }
 
   /**
-   * Adds a run to a region. States there are grouped as by `kindOf`, and also by which of their numbers are below or
-   * above their values at the region's threshold.
+   * Adds a run to a region. States there are grouped as by `kindOf`, and also by which of their
+   * numbers are below or above their values at the region's threshold.
    */
   add(region: Region, run: LinkedRun): void {
     const { measures } = this.#runs;
@@ -193,8 +216,8 @@ export class Regions {
   }
 
   /**
-   * Looks for thresholds among the steps that a run could take, and adds the states around each threshold to its
-   * region.
+   * Looks for thresholds among the steps that a run could take, and adds the states around each
+   * threshold to its region.
    */
   note(run: LinkedRun, steps: readonly SystemStep[]): void {
     const runs = this.#runs;
@@ -212,14 +235,16 @@ export class Regions {
       if (run.length < (region.approach?.length ?? Infinity)) region.approach = run;
       const after = region.depth < depthMin ? undefined : runs.extend(run, step);
       if (after === undefined || after.isOutside) continue;
-      // Expand the first state after the threshold now, so that its stimuli are cached. If a run that wants only one
-      // stimulus got there first, the cache would lack the others, which `probe` needs to look for bugs from there.
+      // Expand the first state after the threshold now, so that its stimuli are cached. If a run
+      // that wants only one stimulus got there first, the cache would lack the others, which
+      // `probe` needs to look for bugs from there.
       if (region.entry === undefined) {
         region.entry = after;
         runs.stepsFrom(after);
       }
       this.add(region, after);
-      // A bug may need a fault or a delay shortly before the threshold, so add an earlier state too.
+      // A bug may need a fault or a delay shortly before the threshold, so add an earlier state
+      // too.
       let earlier = run;
       for (let back = runs.stepCount % stepsBackMax; back > 0; back -= 1) earlier = earlier.before!;
       this.add(region, earlier);
@@ -227,8 +252,8 @@ export class Regions {
   }
 
   /**
-   * A hash of what a step does: its transitions, the messages that it sends, the rough lengths of its timers and
-   * deadlines, and which numbers rise and fall.
+   * A hash of what a step does: its transitions, the messages that it sends, the rough lengths of
+   * its timers and deadlines, and which numbers rise and fall.
    */
   #effectsOf({ slots, ticks }: LinkedRun, step: SystemStep, slot: number): number {
     const { system, measures } = this.#runs;

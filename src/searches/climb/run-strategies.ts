@@ -17,22 +17,25 @@ export interface RunStrategy {
   /** Whether the run delivers messages first when many are in flight. */
   readonly limitsBacklog: boolean;
   /**
-   * The actions that the run repeats over and over, each given by a hash that ignores numbers and ids
-   * (`ActionHashes.shape`). Disabled actions are skipped.
+   * The actions that the run repeats over and over, each given by a hash that ignores numbers and
+   * ids (`ActionHashes.shape`). Disabled actions are skipped.
    */
   readonly script: readonly number[];
   /** The index in `script` of the next action to try, modulo the script's length. */
   position: number;
   /**
-   * The action of the only stimulus that the run takes. If that stimulus isn't offered, one that differs only in its
-   * numbers and ids will do.
+   * The action of the only stimulus that the run takes. If that stimulus isn't offered, one that
+   * differs only in its numbers and ids will do.
    */
   readonly stimulus?: number;
-  /** With `limitsBacklog`: whether the run delivers messages first even if only one is in flight. */
+  /**
+   * With `limitsBacklog`: whether the run delivers messages first even if only one is in flight.
+   */
   readonly deliversAllFirst?: boolean;
   /**
-   * Whether a process that offers many stimuli may offer only the one that `script` needs next, which saves work. The
-   * offer is cached, so later runs through the same local states lack the other stimuli, too.
+   * Whether a process that offers many stimuli may offer only the one that `script` needs next,
+   * which saves work. The offer is cached, so later runs through the same local states lack the
+   * other stimuli, too.
    */
   readonly isFocused?: true;
   /** Whether the run takes the next fault or repair that is possible. */
@@ -40,19 +43,24 @@ export interface RunStrategy {
 }
 
 /**
- * With more than this many messages in flight per process, a run with `limitsBacklog` delivers first. Each message
- * makes every step slower.
+ * With more than this many messages in flight per process, a run with `limitsBacklog` delivers
+ * first. Each message makes every step slower.
  */
 const inFlightPerProcess = 4;
-/** If the next timeout is fewer ticks away than this, a run takes each tick instead of skipping ahead. */
+/**
+ * If the next timeout is fewer ticks away than this, a run takes each tick instead of skipping
+ * ahead.
+ */
 const stretchTicksMin = 8;
 /**
- * The chance, at each tick while the next timeout is far away, that a run skips to the last tick before that timeout.
+ * The chance, at each tick while the next timeout is far away, that a run skips to the last tick
+ * before that timeout.
  */
 const stretchChance = 0.3;
 /**
- * The lower limit of `stepsPerTick`, from which the length of runs is computed. After one run has skipped a whole day
- * in one step, later runs must still be long enough for a protocol that polls for a minute.
+ * The lower limit of `stepsPerTick`, from which the length of runs is computed. After one run has
+ * skipped a whole day in one step, later runs must still be long enough for a protocol that polls
+ * for a minute.
  */
 const stepsPerTickMin = 0.05;
 
@@ -61,19 +69,25 @@ const limitBacklogChance = 0.75;
 /** A run from a rare state draws its chance of a fault per step from this list. */
 const wanderingFaultChances = [0, 0.05, 0.2];
 /**
- * The chance that a run from a rare state begins with a fault or repair (before `faultWeight` multiplies it), and the
- * chance that another one follows such a fault at once.
+ * The chance that a run from a rare state begins with a fault or repair (before `faultWeight`
+ * multiplies it), and the chance that another one follows such a fault at once.
  */
 const suddenFaultChance = { first: 0.3, next: 0.7 };
 /**
- * To choose the steps to repeat, `repeating` goes back through a run. Wherever the run's last action occurred before,
- * it stops with one of these chances: `sameKind` if the state there differs from the last state only in its numbers.
+ * To choose the steps to repeat, `repeating` goes back through a run. Wherever the run's last
+ * action occurred before, it stops with one of these chances: `sameKind` if the state there differs
+ * from the last state only in its numbers.
  */
 const scriptEndChance = { sameKind: 0.8, otherKind: 0.4 };
-/** The chance that a run holds back all steps of a process, instead of one message or one type of action. */
+/**
+ * The chance that a run holds back all steps of a process, instead of one message or one type of
+ * action.
+ */
 const holdProcessChance = 0.25;
 
-/** The ranges from which a strategy draws a weight for each type of action. Deliveries are favored. */
+/**
+ * The ranges from which a strategy draws a weight for each type of action. Deliveries are favored.
+ */
 
 const weightRanges = {
   deliver: { from: 4, to: 40, avoided: { below: 0.1, weight: 1e-3 } },
@@ -81,8 +95,9 @@ const weightRanges = {
 } satisfies Record<string, WeightRange>;
 
 /**
- * Creates strategies, and takes random steps according to them. Each strategy avoids some types of actions, because a
- * single action, such as a success, can reset a counter that took many steps to raise.
+ * Creates strategies, and takes random steps according to them. Each strategy avoids some types of
+ * actions, because a single action, such as a success, can reset a counter that took many steps to
+ * raise.
  *
  * Source: Groce et al., "Swarm Testing", ISSTA 2012.
  */
@@ -90,7 +105,8 @@ export class RunStrategies {
   readonly #runs: CheckedRuns;
   readonly #random: Random;
   /**
-   * The number of steps of all runs so far that have let time pass, and the total number of ticks that passed in them.
+   * The number of steps of all runs so far that have let time pass, and the total number of ticks
+   * that passed in them.
    */
   readonly #waited = { steps: 1, ticks: 1 };
 
@@ -100,8 +116,8 @@ export class RunStrategies {
   }
 
   /**
-   * The average number of steps that it has taken to let one tick pass. It is below 1 if runs have skipped many ticks
-   * in one step.
+   * The average number of steps that it has taken to let one tick pass. It is below 1 if runs have
+   * skipped many ticks in one step.
    */
   get stepsPerTick(): number {
     return Math.max(stepsPerTickMin, this.#waited.steps / this.#waited.ticks);
@@ -112,20 +128,23 @@ export class RunStrategies {
     return { seed: this.#random.next(), faults, limitsBacklog, script, position: 0 };
   }
 
-  /** A strategy for a short run from a rare state. `faultWeight` multiplies the chances of its faults. */
+  /**
+   * A strategy for a short run from a rare state. `faultWeight` multiplies the chances of its
+   * faults.
+   */
   wandering(faultWeight = 1): RunStrategy {
     const chance = wanderingFaultChances[this.#random.next() % wanderingFaultChances.length]!;
     const strategy = this.random(faultWeight * chance);
-    // Sometimes begin the run with a fault or a repair, because a bug often needs one in exactly the rare state from
-    // which the run starts.
+    // Sometimes begin the run with a fault or a repair, because a bug often needs one in exactly
+    // the rare state from which the run starts.
     strategy.isFaultDue = this.#random.fraction() < suddenFaultChance.first * faultWeight;
     return strategy;
   }
 
   /**
-   * A strategy that repeats the latest steps of a run, perhaps without one of them, typically back to a state that
-   * differs from the last one only in its numbers. This keeps up a series of unlucky events, such as one timeout after
-   * another.
+   * A strategy that repeats the latest steps of a run, perhaps without one of them, typically back
+   * to a state that differs from the last one only in its numbers. This keeps up a series of
+   * unlucky events, such as one timeout after another.
    */
   repeating(end: LinkedRun, stepsMax: number): RunStrategy {
     const runs = this.#runs;
@@ -147,8 +166,8 @@ export class RunStrategies {
   }
 
   /**
-   * A strategy that repeats the actions of the run `model` from any state. With `isStreak`, it only repeats the last
-   * stimulus.
+   * A strategy that repeats the actions of the run `model` from any state. With `isStreak`, it only
+   * repeats the last stimulus.
    */
   imitating(model: LinkedRun, isStreak = false): RunStrategy {
     const runs = this.#runs;
@@ -161,8 +180,8 @@ export class RunStrategies {
   }
 
   /**
-   * The steps that are enabled at the end of a run. With `isFocused`, they may include only one of many stimuli: the
-   * one that the strategy wants to repeat next.
+   * The steps that are enabled at the end of a run. With `isFocused`, they may include only one of
+   * many stimuli: the one that the strategy wants to repeat next.
    */
   stepsFor(run: LinkedRun, strategy: RunStrategy): readonly SystemStep[] {
     const { script, position, isFocused } = strategy;
@@ -171,8 +190,8 @@ export class RunStrategies {
   }
 
   /**
-   * Extends a run by one of the steps in `all`, chosen by a strategy. A run that is waiting for a liveness goal avoids
-   * the steps that reach the goal. Returns undefined if no step is left.
+   * Extends a run by one of the steps in `all`, chosen by a strategy. A run that is waiting for a
+   * liveness goal avoids the steps that reach the goal. Returns undefined if no step is left.
    *
    * @param mayUseFaultBudget - Whether the run may take a fault that has a budget.
    */
@@ -203,8 +222,8 @@ export class RunStrategies {
         this.#waited.ticks += next.ticks - run.ticks;
       }
       if (wait === undefined && next?.isOutside === false) return next;
-      // Outside the user's bounds, only steps that fairness demands may keep a run from the liveness goal. Otherwise,
-      // endless stimuli would look like a livelock.
+      // Outside the user's bounds, only steps that fairness demands may keep a run from the
+      // liveness goal. Otherwise, endless stimuli would look like a livelock.
       if (wait && next && (!next.isOutside || wait.goal.fair.of(step.id).length > 0)) {
         next.wait = wait.goal.waitAfter(wait, step);
         if (next.wait !== undefined) return next;
@@ -215,8 +234,8 @@ export class RunStrategies {
   }
 
   /**
-   * Often replaces a tick by a step that skips to the last tick before the next timeout, unless the processes have
-   * something else to do.
+   * Often replaces a tick by a step that skips to the last tick before the next timeout, unless the
+   * processes have something else to do.
    */
   #stretched(run: LinkedRun, step: SystemStep, all: readonly SystemStep[]): SystemStep {
     const isWaiting =
@@ -232,8 +251,8 @@ export class RunStrategies {
   }
 
   /**
-   * Extends a run by a given step. If the run is undisturbed and the step is a fault with a budget, that fault becomes
-   * its disturbance.
+   * Extends a run by a given step. If the run is undisturbed and the step is a fault with a budget,
+   * that fault becomes its disturbance.
    */
   take(run: LinkedRun, step: SystemStep): LinkedRun | undefined {
     if (run.disturbance !== undefined || !this.#usesFaultBudget(run, step))
@@ -243,15 +262,15 @@ export class RunStrategies {
   }
 
   /**
-   * A copy of a run that from now on holds back one message, one type of action, a whole process, or the repair of its
-   * fault. Undefined if nothing can be held back.
+   * A copy of a run that from now on holds back one message, one type of action, a whole process,
+   * or the repair of its fault. Undefined if nothing can be held back.
    */
   holding(run: LinkedRun): LinkedRun | undefined {
     const runs = this.#runs;
     const isRepair = ({ id }: SystemStep) => runs.system.roleOf(id) === 'repair';
     const all = runs.stepsFrom(run);
-    // Each combination of a fault and held-back steps needs its own record histories, which is costly. So the only
-    // fault that is combined with a held-back message is a duplicate.
+    // Each combination of a fault and held-back steps needs its own record histories, which is
+    // costly. So the only fault that is combined with a held-back message is a duplicate.
     const isLate = ({ id, action }: SystemStep) =>
       run.disturbance
         ? run.disturbance.fault === 'duplicate' && action.kind === 'deliver'
@@ -281,8 +300,8 @@ export class RunStrategies {
   }
 
   /**
-   * Whether a step spends a fault that has a budget. Such faults are counted in the state, at the index
-   * `environmentSlot`.
+   * Whether a step spends a fault that has a budget. Such faults are counted in the state, at the
+   * index `environmentSlot`.
    */
   #usesFaultBudget({ slots }: LinkedRun, step: SystemStep): boolean {
     const { system } = this.#runs;
@@ -304,8 +323,8 @@ export class RunStrategies {
     const isFault = ({ id }: SystemStep) => runs.system.roleOf(id) === 'fault';
     const owed = wait && new Set(wait.owed);
     const isOwed = ({ id }: SystemStep) => wait!.goal.fair.of(id).some((one) => owed!.has(one));
-    // While looking for a livelock, deliver first if many messages are in flight. Otherwise, a growing queue would
-    // delay the goal forever, and look like a livelock.
+    // While looking for a livelock, deliver first if many messages are in flight. Otherwise, a
+    // growing queue would delay the goal forever, and look like a livelock.
     const isCrowded =
       (strategy.limitsBacklog || wait !== undefined) &&
       runs.inFlight(run) > (strategy.deliversAllFirst ? 0 : crowd);
@@ -314,8 +333,9 @@ export class RunStrategies {
       strategy.isFaultDue = isFault(sudden) && random.fraction() < suddenFaultChance.next;
       return sudden;
     }
-    // If a fair round drags on, take the actions that fairness still demands. The search for a livelock should give up
-    // because the goal was reached, and never because the strategy avoids these actions.
+    // If a fair round drags on, take the actions that fairness still demands. The search for a
+    // livelock should give up because the goal was reached, and never because the strategy avoids
+    // these actions.
     const isLate = wait !== undefined && wait.age > crowd + 2 * wait.backlog;
     return (
       (isLate ? among(isOwed) : undefined) ??
@@ -354,7 +374,9 @@ export class RunStrategies {
   }
 }
 
-/** A copy of a run that no longer holds any steps back, and is no longer kept from a liveness goal. */
+/**
+ * A copy of a run that no longer holds any steps back, and is no longer kept from a liveness goal.
+ */
 export function released(run: LinkedRun): LinkedRun {
   const { disturbance } = run;
   return {
@@ -365,8 +387,8 @@ export function released(run: LinkedRun): LinkedRun {
 }
 
 /**
- * The prefix of a run that ends with its first fault, before the processes can recover. A run without a fault is kept
- * whole.
+ * The prefix of a run that ends with its first fault, before the processes can recover. A run
+ * without a fault is kept whole.
  */
 export function justAfterFault(run: LinkedRun): LinkedRun {
   let first = run;
@@ -376,17 +398,17 @@ export function justAfterFault(run: LinkedRun): LinkedRun {
 }
 
 /**
- * Whether a strategy takes the first (0) or the last (-1) of several enabled actions that differ only in their numbers
- * and ids, such as edits of different rows.
+ * Whether a strategy takes the first (0) or the last (-1) of several enabled actions that differ
+ * only in their numbers and ids, such as edits of different rows.
  */
 function sideOf({ seed }: RunStrategy): 0 | -1 {
   return seed % 2 === 0 ? 0 : -1;
 }
 
 /**
- * Whether a run may skip the ticks before the next timeout. A list may only fill up if many requests arrive before a
- * timeout. So half of the random runs never skip, and a run that repeats a `script` only skips if its latest steps did
- * nothing but let time pass.
+ * Whether a run may skip the ticks before the next timeout. A list may only fill up if many
+ * requests arrive before a timeout. So half of the random runs never skip, and a run that repeats a
+ * `script` only skips if its latest steps did nothing but let time pass.
  */
 function maySkip(run: LinkedRun, { seed, script }: RunStrategy): boolean {
   if (script.length === 0) return (seed & 2) === 0;

@@ -1,7 +1,7 @@
 /**
- * Leaves out most stimuli of a list that keeps growing. If a role offers a stimulus for each item of its data, such as
- * an edit of each of 300 rows, a single step of a run would cost 300 local steps. Every run with fewer stimuli is still
- * a run of the model.
+ * Leaves out most stimuli of a list that keeps growing. If a role offers a stimulus for each item
+ * of its data, such as an edit of each of 300 rows, a single step of a run would cost 300 local
+ * steps. Every run with fewer stimuli is still a run of the model.
  */
 import { hasClocks, type Model } from '../../protocol/model.ts';
 import type { StimulusSample } from '../../protocol/process-declarations.ts';
@@ -11,14 +11,15 @@ import type { NamedStimulus } from '../../protocol/stimulus-objects.ts';
 import { Random } from '../../base/random.ts';
 
 /**
- * The stimuli of a type are sampled only if a state offers more than this many of them, and if their count has had more
- * than this many different values in the process's states. A fixed set of commands is thus never sampled.
+ * The stimuli of a type are sampled only if a state offers more than this many of them, and if
+ * their count has had more than this many different values in the process's states. A fixed set of
+ * commands is thus never sampled.
  */
 const unsampledMax = 12;
 /**
- * Now and then, a state offers its whole list of stimuli instead of a sample. This happens at most once for each
- * length of the list, and never for a list longer than `lengthMax`. Together, the whole lists have at most `share`
- * times as many stimuli as the samples so far.
+ * Now and then, a state offers its whole list of stimuli instead of a sample. This happens at most
+ * once for each length of the list, and never for a list longer than `lengthMax`. Together, the
+ * whole lists have at most `share` times as many stimuli as the samples so far.
  */
 const wholeLists = { lengthMax: 256, share: 1 / 3 };
 
@@ -35,15 +36,16 @@ export class SampledStimuli {
   /** The original model, which offers all stimuli. */
   readonly whole: Model;
   /**
-   * While this is set, a process that has many stimuli in a new local state offers only the one that is named here, if
-   * any. The system caches that offer.
+   * While this is set, a process that has many stimuli in a new local state offers only the one
+   * that is named here, if any. The system caches that offer.
    */
   focus: Focus | undefined;
   readonly #random = new Random(0);
   readonly #wholeLengths = new Set<number>();
   /**
-   * A state with many stimuli usually offers only a sample of them. It may offer all if their number is at most this
-   * credit, which then falls by that number. Each sample adds to the credit: see `wholeLists`.
+   * A state with many stimuli usually offers only a sample of them. It may offer all if their
+   * number is at most this credit, which then falls by that number. Each sample adds to the credit:
+   * see `wholeLists`.
    */
   #credit = 0;
 
@@ -61,8 +63,9 @@ export class SampledStimuli {
   /**
    * Makes the function that picks which stimuli a process offers in its next new local state.
    *
-   * @param lengths - For each type of stimulus, the different numbers of such stimuli that the process's states have
-   *   had. A type is only sampled if there are many, as for a growing list, and unlike for a fixed set of commands.
+   * @param lengths - For each type of stimulus, the different numbers of such stimuli that the
+   *   process's states have had. A type is only sampled if there are many, as for a growing list,
+   *   and unlike for a fixed set of commands.
    */
   #nextSample(lengths: Map<string, Set<number>>): StimulusSample {
     const { focus } = this;
@@ -99,8 +102,8 @@ export class SampledStimuli {
 }
 
 /**
- * Whether sampling could make a property look violated: an omitted stimulus could lead to the goal, be demanded by
- * fairness, or end a deadlock at a later time.
+ * Whether sampling could make a property look violated: an omitted stimulus could lead to the goal,
+ * be demanded by fairness, or end a deadlock at a later time.
  */
 function needsAllStimuli(property: Property, model: Model): boolean {
   const isFair =

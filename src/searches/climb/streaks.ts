@@ -11,23 +11,30 @@ import { justAfterFault, released, type RunStrategy } from './run-strategies.ts'
 interface Streak {
   readonly strategy: RunStrategy;
   /**
-   * When the streak delivers messages: before each stimulus, once many are in flight, or only if the stimulus is
-   * disabled.
+   * When the streak delivers messages: before each stimulus, once many are in flight, or only if
+   * the stimulus is disabled.
    */
   readonly delivers: 'always' | 'if many' | 'last';
   readonly start: LinkedRun;
   run: LinkedRun;
   /** How often the streak has taken its stimulus. */
   count: number;
-  /** The work of the streak, including `searchWork`, which is the work of the quiet searches from its states. */
+  /**
+   * The work of the streak, including `searchWork`, which is the work of the quiet searches from
+   * its states.
+   */
   work: number;
   searchWork: number;
-  /** Whether repeating the stimulus no longer makes the data grow, so that the streak isn't extended any more. */
+  /**
+   * Whether repeating the stimulus no longer makes the data grow, so that the streak isn't extended
+   * any more.
+   */
   isOver: boolean;
 }
 
 /**
- * A run that repeats one stimulus takes it this many times at first. Each extension then adds half of the count so far.
+ * A run that repeats one stimulus takes it this many times at first. Each extension then adds half
+ * of the count so far.
  */
 const firstCount = 8;
 
@@ -35,25 +42,31 @@ const firstCount = 8;
 const growthFactor = 1.5;
 /** A streak with more stimuli than this counts as long. Only long streaks are searched for bugs. */
 const shortCountMax = 2 * firstCount;
-/** The work of a streak that began after a fault counts this many times, so undisturbed streaks grow first. */
+/**
+ * The work of a streak that began after a fault counts this many times, so undisturbed streaks grow
+ * first.
+ */
 const disturbedCost = 2;
 /**
- * How work is divided between extending a streak and looking for other stimuli to repeat. The looking goes first
- * whenever the streak that is next in line has had more than this many times the work of all looking so far.
+ * How work is divided between extending a streak and looking for other stimuli to repeat. The
+ * looking goes first whenever the streak that is next in line has had more than this many times the
+ * work of all looking so far.
  */
 const streakWorkPerLookWork = 20;
-/** The work charged for each search for further stimuli to repeat, on top of the work of its steps. */
+/**
+ * The work charged for each search for further stimuli to repeat, on top of the work of its steps.
+ */
 const workPerLook = 100;
 /**
- * The searches for bugs from the end of a streak may take at most this share of the streak's work, as long as its data
- * still grows.
+ * The searches for bugs from the end of a streak may take at most this share of the streak's work,
+ * as long as its data still grows.
  */
 const searchShareMax = 0.5;
 
 /**
- * Repeats each stimulus, so that a list fills with equal items, which a random run almost never achieves. Such a run is
- * a *streak*. As a long streak grows, `probe` now and then searches for bugs from its end, and equally long streaks of
- * a few other stimuli follow it.
+ * Repeats each stimulus, so that a list fills with equal items, which a random run almost never
+ * achieves. Such a run is a *streak*. As a long streak grows, `probe` now and then searches for
+ * bugs from its end, and equally long streaks of a few other stimuli follow it.
  */
 export class Streaks {
   readonly #climber: Climber;
@@ -76,7 +89,8 @@ export class Streaks {
   }
 
   /**
-   * Extends the run of repeated stimuli that has the most data for its work, or looks for further stimuli to repeat.
+   * Extends the run of repeated stimuli that has the most data for its work, or looks for further
+   * stimuli to repeat.
    */
   *extendOne(): Pausable<void> {
     const climber = this.#climber;
@@ -96,8 +110,9 @@ export class Streaks {
     if (streak.count === firstCount && streak.delivers === 'if many' && runs.inFlight(last) > 0)
       for (const delivers of ['always', 'last'] as const)
         this.#all.push(this.#newStreak(streak.start, streak.strategy.stimulus!, delivers));
-    // Skip the search for bugs from the end of a growing streak if such searches have taken too much of its work. Going
-    // through the ticks of a long timeout may cost far more than building the streak did.
+    // Skip the search for bugs from the end of a growing streak if such searches have taken too
+    // much of its work. Going through the ticks of a long timeout may cost far more than building
+    // the streak did.
     const isCostly = !streak.isOver && streak.searchWork > searchShareMax * streak.work;
     if (streak.count <= shortCountMax || isCostly) return;
     let work = yield* probe(climber, this.#waits, last);
@@ -115,7 +130,10 @@ export class Streaks {
     streak.searchWork += work;
   }
 
-  /** Takes the stimulus of a streak until the streak has `count` stimuli, or the stimulus stays disabled. */
+  /**
+   * Takes the stimulus of a streak until the streak has `count` stimuli, or the stimulus stays
+   * disabled.
+   */
   *#repeat(streak: Streak, count: number): Pausable<void> {
     const { runs, patience } = this.#climber;
     const goesOn = (run: LinkedRun) => {
@@ -143,8 +161,8 @@ export class Streaks {
       )
       .map(({ strategy }) => strategy.stimulus!);
     for (const { id } of run ? stimuliAmong(runs.stepsFrom(run), run) : []) {
-      // One stimulus can appear as many different actions, for example with a new id each time. So limit how many runs
-      // repeat stimuli that differ only in their ids.
+      // One stimulus can appear as many different actions, for example with a new id each time. So
+      // limit how many runs repeat stimuli that differ only in their ids.
       const alike = known.filter((one) => runs.hashesOf(one).shape === runs.hashesOf(id).shape);
       if ((known.includes(id) && !run!.disturbance) || alike.length > stimuliMax) continue;
       this.#all.push(this.#newStreak(run!, id, 'if many'));

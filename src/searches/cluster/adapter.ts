@@ -1,9 +1,11 @@
 /**
- * The plain search, spread over several operating-system processes that each own a share of the states.
+ * The plain search, spread over several operating-system processes that each own a share of the
+ * states.
  *
- * Proves: the same as the plain search, except for liveness properties, since no process has the whole graph. States
- * outside the constraint or at the maximum depth aren't tested for deadlocks.
- * Rests on: all processes having the same model and options, which they compare by hashes before they begin.
+ * Proves: the same as the plain search, except for liveness properties, since no process has the
+ * whole graph. States outside the constraint or at the maximum depth aren't tested for deadlocks.
+ * Rests on: all processes having the same model and options, which they compare by hashes before
+ * they begin.
  */
 import type { AidedOptions, AsyncCheckOptions } from '../options.ts';
 import {
@@ -39,16 +41,21 @@ export interface ClusterOptions extends Omit<AsyncCheckOptions, 'symbolic'> {
   readonly link: ShardLink;
   /** Further inputs that have to be the same for all processes of the cluster, by name. */
   readonly inputs?: Readonly<Record<string, string>>;
-  /** Hashes a text. The processes of the cluster compare hashes, so that the spec itself isn't sent. */
+  /**
+   * Hashes a text. The processes of the cluster compare hashes, so that the spec itself isn't sent.
+   */
   readonly digest: (text: string) => string;
   /**
-   * The number of states that every process of the cluster explores on its own, to decide how to divide the states.
-   * Only tests change it.
+   * The number of states that every process of the cluster explores on its own, to decide how to
+   * divide the states. Only tests change it.
    */
   readonly sampledStates?: number;
 }
 
-/** Thrown to leave a distributed search that was interrupted. `ClusterRun.run` catches it and returns normally. */
+/**
+ * Thrown to leave a distributed search that was interrupted. `ClusterRun.run` catches it and
+ * returns normally.
+ */
 class Interrupted extends Error {}
 
 /** One process's share of a search that is distributed over several processes. */
@@ -66,15 +73,17 @@ export class ClusterRun {
   constructor(model: Model, options: ClusterOptions & AidedOptions) {
     this.#model = model;
     this.#options = options;
-    // No obsolete messages are dropped: each process could only judge by its own states whether dropping them matters.
+    // No obsolete messages are dropped: each process could only judge by its own states whether
+    // dropping them matters.
     const obsolete = new ObsoleteReduction(model, "a search of several processes can't drop them");
     this.#features = { ...featuresFor(options), obsolete };
     this.#merging = Merging.ofData(options.compareAll);
   }
 
   /**
-   * Runs the distributed search. The search merges local states with equal data, such as objects with keys in another
-   * order. It is repeated for as long as a chart or a property turns out to tell merged states apart.
+   * Runs the distributed search. The search merges local states with equal data, such as objects
+   * with keys in another order. It is repeated for as long as a chart or a property turns out to
+   * tell merged states apart.
    */
   async run(): Promise<void> {
     try {
@@ -88,8 +97,8 @@ export class ClusterRun {
       if (error instanceof Interrupted) return;
       throw error;
     }
-    // Building a trace may compute new local steps. The search is over, so the other processes needn't compute them
-    // too.
+    // Building a trace may compute new local steps. The search is over, so the other processes
+    // needn't compute them too.
     this.#system.isFrozen = false;
     const { failure, ending } = this.#search;
     if (failure !== undefined) throw new SpecError(failure.error, this.#traceTo(failure));
@@ -128,8 +137,8 @@ export class ClusterRun {
   }
 
   /**
-   * Hashes of the spec and the options that the result depends on, by name. The processes compare them before they
-   * begin.
+   * Hashes of the spec and the options that the result depends on, by name. The processes compare
+   * them before they begin.
    */
   #about(digest: (text: string) => string): Readonly<Record<string, string>> {
     const { statesMax, depthMax, keepGoing, symmetry, compareAll, link, inputs } = this.#options;
@@ -181,8 +190,8 @@ export class ClusterRun {
   }
 
   /**
-   * Looks for a loop in which time stops. No process of the cluster has the whole graph, so each one searches the first
-   * states again on its own.
+   * Looks for a loop in which time stops. No process of the cluster has the whole graph, so each
+   * one searches the first states again on its own.
    */
   #stoppedTime(): ReturnType<SearchRun['stoppedTime']> {
     if (this.#model.time.timeouts !== 'timed') return undefined;
@@ -217,5 +226,8 @@ export class ClusterRun {
   }
 }
 
-/** The number of states that each process of the cluster searches on its own for a loop in which time stops. */
+/**
+ * The number of states that each process of the cluster searches on its own for a loop in which
+ * time stops.
+ */
 const stoppedTimeStatesMax = 100_000;

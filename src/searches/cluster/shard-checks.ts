@@ -3,15 +3,19 @@ import { Checker, type Check } from '../../engine/explore/checks.ts';
 import type { ShardLog, StateFound } from './shard-log.ts';
 
 /**
- * Checks the properties on one process's share (*shard*) of the states of a distributed search. A property is no longer
- * checked after the breadth-first level in which any shard has found a trace for it.
+ * Checks the properties on one process's share (*shard*) of the states of a distributed search. A
+ * property is no longer checked after the breadth-first level in which any shard has found a trace
+ * for it.
  */
 export class ShardChecks {
   readonly checker: Checker;
   /** The violations and witnesses that all processes of the cluster have agreed to report. */
   readonly accepted: StateFound[] = [];
   readonly #log: ShardLog;
-  /** The violations and witnesses that this process has found at the current depth of the breadth-first search. */
+  /**
+   * The violations and witnesses that this process has found at the current depth of the
+   * breadth-first search.
+   */
   #found: StateFound[] = [];
   #hasToldFailure = false;
 
@@ -21,7 +25,8 @@ export class ShardChecks {
   }
 
   /**
-   * Checks a state against the undecided properties of one kind. `describe` is only called for a finding or an error.
+   * Checks a state against the undecided properties of one kind. `describe` is only called for a
+   * finding or an error.
    */
   run(
     kind: 'state' | 'deadlock',
@@ -43,8 +48,8 @@ export class ShardChecks {
   }
 
   /**
-   * Calls a test of a property or the constraint. If the spec throws, this tells all processes to end the search, and
-   * returns undefined.
+   * Calls a test of a property or the constraint. If the spec throws, this tells all processes to
+   * end the search, and returns undefined.
    */
   test(describe: () => StateFound, test: () => boolean): boolean | undefined {
     try {
@@ -68,8 +73,8 @@ export class ShardChecks {
   }
 
   /**
-   * Chooses one violation or witness for each property among those that all shards have found. Every process of the
-   * cluster makes the same choice.
+   * Chooses one violation or witness for each property among those that all shards have found.
+   * Every process of the cluster makes the same choice.
    */
   accept(all: readonly StateFound[]): readonly StateFound[] {
     const sorted = all.toSorted((one, other) => (textOf(one) < textOf(other) ? -1 : 1));

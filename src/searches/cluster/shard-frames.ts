@@ -8,14 +8,14 @@ import {
 import type { SharedTables } from './shared-tables.ts';
 
 /**
- * The most integers in one batch of states (a *frame*) that is sent to another process, unless the connection has a
- * lower limit.
+ * The most integers in one batch of states (a *frame*) that is sent to another process, unless the
+ * connection has a lower limit.
  */
 const frameLengthMax = 2 ** 17;
 
 /**
- * Each process of a cluster stores one share of the states, its *shard*. This class sends the other states to their
- * shards, in batches called *frames*, and receives the states of this shard.
+ * Each process of a cluster stores one share of the states, its *shard*. This class sends the other
+ * states to their shards, in batches called *frames*, and receives the states of this shard.
  */
 export class ShardFrames {
   readonly #link: ShardLink;
@@ -24,11 +24,14 @@ export class ShardFrames {
   readonly #tables: SharedTables;
   /** For each shard, the packed states that are waiting to be sent to it. */
   readonly #outgoing: { words: Int32Array; length: number }[];
-  /** For each shard, how many batches of states were sent to it at the current depth of the search. */
+  /**
+   * For each shard, how many batches of states were sent to it at the current depth of the search.
+   */
   #sent: number[];
   /**
-   * For each sending process, the sequence numbers of the batches of states received at the current depth of the
-   * search. They reveal duplicates, because the server that relays the batches can store one twice.
+   * For each sending process, the sequence numbers of the batches of states received at the current
+   * depth of the search. They reveal duplicates, because the server that relays the batches can
+   * store one twice.
    */
   readonly #received = new Map<string, Set<number>>();
   readonly #lengthMax: number;
@@ -54,7 +57,10 @@ export class ShardFrames {
     this.#received.clear();
   }
 
-  /** Queues a packed state for the shard that stores it, together with `parent`, the hash of its predecessor. */
+  /**
+   * Queues a packed state for the shard that stores it, together with `parent`, the hash of its
+   * predecessor.
+   */
   add(shard: number, words: Int32Array, offset: number, parent: number): void {
     const { wordCount } = this.#tables.layout;
     const outgoing = this.#outgoing[shard]!;
@@ -72,8 +78,8 @@ export class ShardFrames {
   }
 
   /**
-   * Sends the remaining states of the current depth of the search, and tells the other processes how many batches to
-   * expect.
+   * Sends the remaining states of the current depth of the search, and tells the other processes
+   * how many batches to expect.
    */
   endLevel(): void {
     this.sendAll();
@@ -105,14 +111,17 @@ export class ShardFrames {
   }
 
   /**
-   * Whether the states of the current depth still have to be sent. False if this process replaces a failed one that had
-   * already sent them.
+   * Whether the states of the current depth still have to be sent. False if this process replaces a
+   * failed one that had already sent them.
    */
   get #isNew(): boolean {
     return this.#log.noteOf('sent', this.#level) === undefined;
   }
 
-  /** Whether this process has received all states of the current depth that the other shards have sent to it. */
+  /**
+   * Whether this process has received all states of the current depth that the other shards have
+   * sent to it.
+   */
   get areComplete(): boolean {
     const { shard } = this.#link;
     return this.#outgoing.every((_, from) => {
@@ -123,10 +132,11 @@ export class ShardFrames {
   }
 
   /**
-   * Reads the next batch of states from another process. A batch is kept for later if it belongs to a greater depth, or
-   * refers to local states that this process hasn't computed yet.
+   * Reads the next batch of states from another process. A batch is kept for later if it belongs to
+   * a greater depth, or refers to local states that this process hasn't computed yet.
    *
-   * @param store - Called with each state, packed in the current layout, and the hash of its predecessor.
+   * @param store - Called with each state, packed in the current layout, and the hash of its
+   *   predecessor.
    * @returns Whether a batch was read.
    */
   read(store: (state: Int32Array, parent: number) => void): boolean {

@@ -2,11 +2,13 @@ import { memoize } from '../../base/maps.ts';
 import { FaultlineError, type ErrorCode } from '../../base/errors.ts';
 
 /**
- * The shared log of a distributed search. Its entries, the *notes*, are read by every process in the same order. All
- * decisions depend only on these notes, so every process decides the same.
+ * The shared log of a distributed search. Its entries, the *notes*, are read by every process in
+ * the same order. All decisions depend only on these notes, so every process decides the same.
  */
 export class ShardLog {
-  /** The first error that the spec has thrown in any process, with its position in the shared log. */
+  /**
+   * The first error that the spec has thrown in any process, with its position in the shared log.
+   */
   failure: (ShardError & { readonly order: number }) | undefined;
 
   readonly #link: ShardLink;
@@ -14,21 +16,24 @@ export class ShardLog {
   readonly #round: number;
   readonly #about: Inputs;
   /**
-   * The spec and options that the first process to join the search has announced. All other processes must have the
-   * same.
+   * The spec and options that the first process to join the search has announced. All other
+   * processes must have the same.
    */
   #jobAbout: Inputs | undefined;
   /** For each shard, the id of the process that currently works on it. */
   readonly #runs = new Map<number, string>();
-  /** The first log entry of each kind for each depth and shard (see `subjectOf`), with its position in the log. */
+  /**
+   * The first log entry of each kind for each depth and shard (see `subjectOf`), with its position
+   * in the log.
+   */
   readonly #notes = new Map<string, { readonly note: Note; readonly order: number }>();
   /** The position in the log of the first entry that says that a process has run out of memory. */
   #fullOrder = Infinity;
   #count = 0;
   #toldCount = 0;
   /**
-   * The sequence number of the last log entry from each process. It reveals duplicates, because the server that relays
-   * the log can store an entry twice.
+   * The sequence number of the last log entry from each process. It reveals duplicates, because the
+   * server that relays the log can store an entry twice.
    */
   readonly #lastNumbers = new Map<string, number>();
 
@@ -44,11 +49,14 @@ export class ShardLog {
     this.tell({ kind: 'join', about });
   }
 
-  /** Whether this process has caught up: it has read all entries that were in the shared log before it joined. */
+  /**
+   * Whether this process has caught up: it has read all entries that were in the shared log before
+   * it joined.
+   */
   get isCurrent(): boolean {
     const { shard, run } = this.#link;
-    // This process has read all older entries of the log once it reads its own entry about joining, or an entry from a
-    // later restart of the search.
+    // This process has read all older entries of the log once it reads its own entry about joining,
+    // or an entry from a later restart of the search.
     return this.#runs.get(shard) === run || (this.#held.note?.round ?? 0) > this.#round;
   }
 
@@ -61,8 +69,8 @@ export class ShardLog {
   /**
    * Reads the next entry of the shared log.
    *
-   * @param compute - Computes the local steps that the states in an `ask` entry need. Returns the error if the spec
-   *   throws one.
+   * @param compute - Computes the local steps that the states in an `ask` entry need. Returns the
+   *   error if the spec throws one.
    * @returns Whether there was an entry, perhaps from before a restart of the search.
    * @throws FaultlineError `FL407` if this process can't work with the others.
    */
@@ -89,8 +97,8 @@ export class ShardLog {
   #noteJoin({ shard, run, about }: NoteAbout<'join'>): void {
     const link = this.#link;
     this.#jobAbout ??= about;
-    // If a process joins with a different spec or options, only that process has to end, not those that were there
-    // before it.
+    // If a process joins with a different spec or options, only that process has to end, not those
+    // that were there before it.
     const isOther = differenceIn(this.#jobAbout, about) !== undefined;
     if (isOther && run !== link.run) return;
     const different = differenceIn(this.#jobAbout, this.#about);
@@ -117,8 +125,8 @@ export class ShardLog {
   /**
    * Whether the search ends at this depth, with an error or because a process has no more memory.
    *
-   * A process that replaces a failed one reads the error from the log early. It still has to work through all depths
-   * before the error, to find the path to it.
+   * A process that replaces a failed one reads the error from the log early. It still has to work
+   * through all depths before the error, to find the path to it.
    */
   endsIn(level: number): boolean {
     const end = this.#orderOfAll('stored', level);
@@ -126,7 +134,10 @@ export class ShardLog {
     return level >= this.failure.at.level && this.failure.order < end;
   }
 
-  /** The log entry of one kind that a shard, by default this one, has sent about one depth of the search, if any. */
+  /**
+   * The log entry of one kind that a shard, by default this one, has sent about one depth of the
+   * search, if any.
+   */
   noteOf<Kind extends LevelKind>(
     kind: Kind,
     level: number,
@@ -136,8 +147,8 @@ export class ShardLog {
   }
 
   /**
-   * The log entries of one kind from all shards about one depth of the search. Undefined until every shard has sent its
-   * entry.
+   * The log entries of one kind from all shards about one depth of the search. Undefined until
+   * every shard has sent its entry.
    */
   notesOfAll<Kind extends LevelKind>(
     kind: Kind,
@@ -148,8 +159,8 @@ export class ShardLog {
   }
 
   /**
-   * The predecessor of a state on the path to a finding, once the process that stores the predecessor has announced it
-   * in the shared log.
+   * The predecessor of a state on the path to a finding, once the process that stores the
+   * predecessor has announced it in the shared log.
    */
   parentOf(finding: number, { level }: StateFound): StateFound | undefined {
     const entry = this.#notes.get(`parent ${finding} ${level - 1}`);
@@ -161,8 +172,8 @@ export class ShardLog {
   }
 
   /**
-   * The position in the log by which every shard has sent its entry of one kind about a depth of the search. Infinite
-   * if an entry is missing.
+   * The position in the log by which every shard has sent its entry of one kind about a depth of
+   * the search. Infinite if an entry is missing.
    */
   #orderOfAll(kind: LevelKind, level: number): number {
     const orders = this.#shards.map(
@@ -173,8 +184,8 @@ export class ShardLog {
 }
 
 /**
- * A log entry and a batch of states that were read from the connection before they could be used. They may belong to
- * the next restart of the search.
+ * A log entry and a batch of states that were read from the connection before they could be used.
+ * They may belong to the next restart of the search.
  */
 export interface HeldBack {
   note?: Note | undefined;
@@ -182,14 +193,14 @@ export interface HeldBack {
 }
 
 /**
- * The log entry and the batch of states that were read from a connection but not used yet. All searches over that
- * connection get the same object.
+ * The log entry and the batch of states that were read from a connection but not used yet. All
+ * searches over that connection get the same object.
  */
 export const heldBackFrom = memoize((_: ShardLink): HeldBack => ({}));
 
 /**
- * Hashes of the spec and the options that the result of a distributed search depends on, by name. The processes compare
- * them to make sure that all run the same check.
+ * Hashes of the spec and the options that the result of a distributed search depends on, by name.
+ * The processes compare them to make sure that all run the same check.
  */
 export type Inputs = Readonly<Record<string, string>>;
 
@@ -200,16 +211,16 @@ export interface ShardError {
 }
 
 /**
- * The kinds of log entries that every shard sends once for each depth of the search. `separated` is only sent at the
- * end, and is stored under depth 0.
+ * The kinds of log entries that every shard sends once for each depth of the search. `separated` is
+ * only sent at the end, and is stored under depth 0.
  */
 type LevelKind = 'sent' | 'stored' | 'separated';
 
 type NoteAbout<Kind> = Extract<Note, { readonly kind: Kind }>;
 
 /**
- * A key for what a log entry is about, such as `stored 3 1` for depth 3 of shard 1. Only the first entry with each key
- * counts.
+ * A key for what a log entry is about, such as `stored 3 1` for depth 3 of shard 1. Only the first
+ * entry with each key counts.
  */
 function subjectOf(note: NoteAbout<LevelKind | 'parent'>): string {
   if (note.kind === 'parent') return `parent ${note.finding} ${note.state.level}`;
@@ -242,16 +253,20 @@ export interface ShardLink {
   /** The index of this process's share (*shard*) of the states, from 0. */
   readonly shard: number;
   readonly shardCount: number;
-  /** A unique id of this process. It tells the process from earlier ones that have worked on the same shard. */
+  /**
+   * A unique id of this process. It tells the process from earlier ones that have worked on the
+   * same shard.
+   */
   readonly run: string;
   /**
-   * Appends an entry to the shared log, which every process reads, this one included. All processes receive all entries
-   * in the same order, starting with the first. Anything that was sent before the entry arrives before it.
+   * Appends an entry to the shared log, which every process reads, this one included. All processes
+   * receive all entries in the same order, starting with the first. Anything that was sent before
+   * the entry arrives before it.
    */
   readonly tell: (note: Note) => void;
   /**
-   * Sends a batch of states to a shard. A process that takes over the shard receives all batches that were ever sent to
-   * it.
+   * Sends a batch of states to a shard. A process that takes over the shard receives all batches
+   * that were ever sent to it.
    */
   readonly send: (shard: number, frame: Frame) => void;
   /** The next entry of the shared log, if it has arrived. */
@@ -260,8 +275,8 @@ export interface ShardLink {
   /** The maximum number of integers in one batch of states, if the connection has a limit. */
   readonly frameLengthMax?: number;
   /**
-   * Waits until a log entry or a batch of states may have arrived since the last call. Rejecting the promise stops the
-   * search.
+   * Waits until a log entry or a batch of states may have arrived since the last call. Rejecting
+   * the promise stops the search.
    */
   readonly arrival: () => Promise<void>;
 }
@@ -273,8 +288,8 @@ interface Sender {
   /** How often the search has been restarted over the same connection. */
   readonly round: number;
   /**
-   * A sequence number, by which duplicates are recognized. It counts the sender's log entries in this search, or its
-   * batches of states to one shard at one depth.
+   * A sequence number, by which duplicates are recognized. It counts the sender's log entries in
+   * this search, or its batches of states to one shard at one depth.
    */
   readonly number: number;
 }
@@ -283,8 +298,8 @@ interface Sender {
 export interface Frame extends Sender {
   readonly level: number;
   /**
-   * The version of the sender's tables of local states: how many `ask` entries of the log it had processed. A receiver
-   * can only decode `words` once it has processed as many.
+   * The version of the sender's tables of local states: how many `ask` entries of the log it had
+   * processed. A receiver can only decode `words` once it has processed as many.
    */
   readonly position: number;
   /** The packed states, each followed by the hash of the state from which it was found. */
@@ -292,39 +307,48 @@ export interface Frame extends Sender {
 }
 
 /**
- * An entry in the log that all processes of a distributed search share, such as "my shard has finished this depth of
- * the search".
+ * An entry in the log that all processes of a distributed search share, such as "my shard has
+ * finished this depth of the search".
  */
 export type Note = Sender & NoteBody;
 
 /** The content of an entry in the shared log of a distributed search, without its sender. */
 export type NoteBody =
   /**
-   * A process joins the search. `about` has hashes of its spec and options, which must be the same for all processes.
+   * A process joins the search. `about` has hashes of its spec and options, which must be the same
+   * for all processes.
    */
   | { readonly kind: 'join'; readonly about: Inputs }
   /**
-   * Asks all processes to compute the local steps that these states need, in this order, so that all give the same ids
-   * to new local states.
+   * Asks all processes to compute the local steps that these states need, in this order, so that
+   * all give the same ids to new local states.
    */
   | { readonly kind: 'ask'; readonly states: readonly StateFound[] }
-  /** The sender has sent all its states of this depth. `frames` has the number of batches for each shard. */
+  /**
+   * The sender has sent all its states of this depth. `frames` has the number of batches for each
+   * shard.
+   */
   | { readonly kind: 'sent'; readonly level: number; readonly frames: readonly number[] }
   | LevelResult
   /** The process has no more memory. */
   | { readonly kind: 'full' }
   /** A property threw an error. */
   | { readonly kind: 'failed'; readonly at: StateFound; readonly error: ErrorData }
-  /** Announces the predecessor of a state on the path to a finding, so that all processes can build the trace. */
+  /**
+   * Announces the predecessor of a state on the path to a finding, so that all processes can build
+   * the trace.
+   */
   | { readonly kind: 'parent'; readonly finding: number; readonly state: StateFound }
   /**
-   * Names the roles and monitors whose local states were merged because they have equal data, but turned out to behave
-   * differently. If there are any, the search is repeated without merging their states.
+   * Names the roles and monitors whose local states were merged because they have equal data, but
+   * turned out to behave differently. If there are any, the search is repeated without merging
+   * their states.
    */
   | { readonly kind: 'separated'; readonly names: readonly string[] };
 
 /**
- * The log entry that a shard sends when it has received, stored and checked all its states of one depth of the search.
+ * The log entry that a shard sends when it has received, stored and checked all its states of one
+ * depth of the search.
  */
 export interface LevelResult {
   readonly kind: 'stored';
@@ -334,8 +358,8 @@ export interface LevelResult {
   readonly bytes: number;
   readonly found: readonly StateFound[];
   /**
-   * How many `ask` entries of the log this shard has processed. `digest` is the hash of its tables of local steps after
-   * them, which must be equal in all processes.
+   * How many `ask` entries of the log this shard has processed. `digest` is the hash of its tables
+   * of local steps after them, which must be equal in all processes.
    */
   readonly position: number;
   readonly digest: number;
@@ -364,6 +388,9 @@ export interface StateFound {
   readonly slots: readonly number[];
   /** The hash of the state from which the search first reached this state. */
   readonly parent: number;
-  /** The successor of this state, if the finding is about a step or about a state outside the constraint. */
+  /**
+   * The successor of this state, if the finding is about a step or about a state outside the
+   * constraint.
+   */
   readonly last?: readonly number[] | undefined;
 }

@@ -13,31 +13,37 @@ import {
 /** Returns the index of the shard that stores and expands a state. */
 export type OwnerOf = (slots: Int32Array) => number;
 
-/** To compare ways of dividing the states among shards, the steps of this many recently stored states are sampled. */
+/**
+ * To compare ways of dividing the states among shards, the steps of this many recently stored
+ * states are sampled.
+ */
 const sampleMax = 1000;
 
-/** The inputs from which `ownersFor` divides the states among shards. They must be the same for all processes. */
+/**
+ * The inputs from which `ownersFor` divides the states among shards. They must be the same for all
+ * processes.
+ */
 export interface OwnerOptions {
   readonly system: TransitionSystem;
   readonly link: Pick<ShardLink, 'shardCount'>;
   readonly limits: Pick<Limits, 'depthMax'>;
   readonly constraint?: StateTest | undefined;
   /**
-   * The number of states that every process of the cluster explores on its own, to decide how to divide the states.
-   * Only tests change it.
+   * The number of states that every process of the cluster explores on its own, to decide how to
+   * divide the states. Only tests change it.
    */
   readonly sampledStates?: number | undefined;
 }
 
 /**
- * The number of states that every process of the cluster first explores on its own, to compute the common local steps
- * and to decide how to divide the states among the shards.
+ * The number of states that every process of the cluster first explores on its own, to compute the
+ * common local steps and to decide how to divide the states among the shards.
  */
 const sampledStates = 50_000;
 
 /**
- * Chooses how to divide the states among shards. Every process explores the same first states, so all make the same
- * choice.
+ * Chooses how to divide the states among shards. Every process explores the same first states, so
+ * all make the same choice.
  */
 export function ownersFor(options: OwnerOptions): OwnerOf {
   const { system, link, constraint } = options;
@@ -57,18 +63,20 @@ export function ownersFor(options: OwnerOptions): OwnerOf {
   } catch (error) {
     const isAboutAll = error instanceof FaultlineError && ['FL401', 'FL405'].includes(error.code);
     if (isAboutAll || !(error instanceof FaultlineError)) throw error;
-    // The spec has thrown an error. Put all states into one shard: the real search will meet the error again, with a
-    // shortest path to it.
+    // The spec has thrown an error. Put all states into one shard: the real search will meet the
+    // error again, with a shortest path to it.
     return () => 0;
   }
 }
 
 /**
- * Divides states among shards by a few entries (slots) of the state array, such as the local states of two of the
- * protocol's processes. A step that changes none of them stays in its shard, so few states have to be sent.
+ * Divides states among shards by a few entries (slots) of the state array, such as the local states
+ * of two of the protocol's processes. A step that changes none of them stays in its shard, so few
+ * states have to be sent.
  *
- * The slots are chosen by measurement: one after the other, as long as the sum of two costs decreases. These are the
- * share of steps that leave their shard, and how much the largest shard exceeds the mean.
+ * The slots are chosen by measurement: one after the other, as long as the sum of two costs
+ * decreases. These are the share of steps that leave their shard, and how much the largest shard
+ * exceeds the mean.
  *
  * Cost: one expansion for each measured state. All processes must call it with equal stores.
  *

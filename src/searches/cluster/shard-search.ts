@@ -26,8 +26,8 @@ import {
 } from '../../engine/explore/transition-system.ts';
 
 /**
- * The maximum number of states in one `ask` entry of the shared log. Such an entry asks all processes to compute the
- * local steps that these states need.
+ * The maximum number of states in one `ask` entry of the shared log. Such an entry asks all
+ * processes to compute the local steps that these states need.
  */
 const askedStatesMax = 256;
 const statesPerSlice = 1000;
@@ -36,7 +36,10 @@ const statesPerSlice = 1000;
 export interface PathFound {
   /** The states on the path, from an initial state on, each in array form. */
   readonly path: readonly Int32Array[];
-  /** The successor of the path's last state, if the finding is about a step or about a state outside the constraint. */
+  /**
+   * The successor of the path's last state, if the finding is about a step or about a state outside
+   * the constraint.
+   */
   readonly last: Int32Array | undefined;
 }
 
@@ -47,44 +50,53 @@ export interface ShardSearchOptions {
   /** How often the search has been restarted over the same connection. */
   readonly round: number;
   /**
-   * Hashes of the spec and the options that the result depends on, by name. They must be the same for all processes.
+   * Hashes of the spec and the options that the result depends on, by name. They must be the same
+   * for all processes.
    */
   readonly about: Inputs;
   readonly checks: readonly Check[];
   readonly limits: Limits;
   /** States outside the constraint are checked, but neither counted nor expanded. */
   readonly constraint?: StateTest | undefined;
-  /** Whether the search can stop after this violation or witness, once the current depth is finished. */
+  /**
+   * Whether the search can stop after this violation or witness, once the current depth is
+   * finished.
+   */
   readonly stopAfter: (finding: { readonly check: number }) => boolean;
-  /** Whether the process is running out of memory for other things than stored states, such as the JavaScript heap. */
+  /**
+   * Whether the process is running out of memory for other things than stored states, such as the
+   * JavaScript heap.
+   */
   readonly isShortOfMemory?: (() => boolean) | undefined;
   /**
-   * Called at the end of the search, which has merged local states with equal data, such as objects with keys in
-   * another order. Names the roles and monitors for which this process finds that merged states behave differently.
+   * Called at the end of the search, which has merged local states with equal data, such as objects
+   * with keys in another order. Names the roles and monitors for which this process finds that
+   * merged states behave differently.
    */
   readonly compare: () => readonly string[];
   /** Called regularly during the search. Rejecting the promise stops the search. */
   readonly pause: () => Promise<void>;
   /**
-   * The number of states that every process of the cluster explores on its own, to decide how to divide the states.
-   * Only tests change it.
+   * The number of states that every process of the cluster explores on its own, to decide how to
+   * divide the states. Only tests change it.
    */
   readonly sampledStates?: number | undefined;
 }
 
 /**
- * One process's part of a breadth-first search that a cluster shares. The process stores and expands its share of the
- * states, its *shard*, and sends other states to the processes that store them.
+ * One process's part of a breadth-first search that a cluster shares. The process stores and
+ * expands its share of the states, its *shard*, and sends other states to the processes that store
+ * them.
  *
- * All processes give the same ids to local states and messages, so a state means the same to all: see `SharedTables`.
- * The search goes on to the next depth once every shard has stored its states. All decisions depend only on a shared
- * log, so every process makes the same ones.
+ * All processes give the same ids to local states and messages, so a state means the same to all:
+ * see `SharedTables`. The search goes on to the next depth once every shard has stored its states.
+ * All decisions depend only on a shared log, so every process makes the same ones.
  *
- * A process that replaces a failed one reads the log and all states that were sent to its shard from the beginning. It
- * expands the states of finished depths again, but sends nothing about them.
+ * A process that replaces a failed one reads the log and all states that were sent to its shard
+ * from the beginning. It expands the states of finished depths again, but sends nothing about them.
  *
- * Cost: as for `BreadthFirst`, and for each step to another shard 4 bytes per word of the state, 4 for its predecessor,
- * and one lookup in a hash table.
+ * Cost: as for `BreadthFirst`, and for each step to another shard 4 bytes per word of the state, 4
+ * for its predecessor, and one lookup in a hash table.
  */
 export class ShardSearch {
   ending: Ending | undefined;
@@ -92,8 +104,9 @@ export class ShardSearch {
   /** The error that ended the search, and the path to the state in which it occurred. */
   failure: (PathFound & { readonly error: FaultlineError }) | undefined;
   /**
-   * The roles and monitors whose local states were merged because they have equal data, but turned out to behave
-   * differently. If there are any, the search has to be repeated without merging their states.
+   * The roles and monitors whose local states were merged because they have equal data, but turned
+   * out to behave differently. If there are any, the search has to be repeated without merging
+   * their states.
    */
   separated: readonly string[] = [];
   /** Whether states at the maximum depth were not expanded. */
@@ -107,8 +120,8 @@ export class ShardSearch {
   readonly #checks: ShardChecks;
   readonly #ownerOf: OwnerOf;
   /**
-   * The states of this shard. For each one's predecessor, it holds a hash instead of an index, because the predecessor
-   * may be in another shard.
+   * The states of this shard. For each one's predecessor, it holds a hash instead of an index,
+   * because the predecessor may be in another shard.
    */
   readonly #store: StateStore;
   readonly #tables: SharedTables;
@@ -116,7 +129,10 @@ export class ShardSearch {
   readonly #recent: RecentStates;
   readonly #deadlocks: Deadlocks;
 
-  /** For each depth of the search, including the current one, the index in `#store` of its first state. */
+  /**
+   * For each depth of the search, including the current one, the index in `#store` of its first
+   * state.
+   */
   readonly #levels: number[] = [0];
   /** The counts of states of all shards, summed over the finished depths of the search. */
   #total: ShardTally = { distinct: 0, generated: 0, constrained: 0, stuck: 0 };
@@ -176,7 +192,8 @@ export class ShardSearch {
    * @throws FaultlineError `FL407` if the processes can't work together.
    */
   async run(): Promise<void> {
-    // Store the initial states before reading the shared log, because its entries can change how states are packed.
+    // Store the initial states before reading the shared log, because its entries can change how
+    // states are packed.
     this.#keepSuccessors(undefined);
     await this.#until(() => this.#log.isCurrent);
     let ending = await this.#findLevel();
@@ -198,14 +215,17 @@ export class ShardSearch {
     return this.#levels.length - 1;
   }
 
-  /** Whether the search ends at the current depth, with an error or because a process has no more memory. */
+  /**
+   * Whether the search ends at the current depth, with an error or because a process has no more
+   * memory.
+   */
   get #isOver(): boolean {
     return this.#log.endsIn(this.#level);
   }
 
   /**
-   * Finds the states at the next depth of the search: the initial states, or the successors of the states at the last
-   * depth.
+   * Finds the states at the next depth of the search: the initial states, or the successors of the
+   * states at the last depth.
    */
   async #findLevel(): Promise<Ending | undefined> {
     const level = this.#level;
@@ -245,7 +265,10 @@ export class ShardSearch {
     if (this.#hasToldFull) this.#log.tell({ kind: 'full' });
   }
 
-  /** Asks all processes to compute the missing local steps that keep states of this shard from being expanded. */
+  /**
+   * Asks all processes to compute the missing local steps that keep states of this shard from being
+   * expanded.
+   */
   #ask(): void {
     const states = this.#tables.takeAsks().map((state) => this.#describe(state));
     for (let from = 0; from < states.length; from += askedStatesMax) {
@@ -254,8 +277,8 @@ export class ShardSearch {
   }
 
   /**
-   * Expands a state. If a local step that it needs hasn't been computed, the state waits until all processes have
-   * computed that step.
+   * Expands a state. If a local step that it needs hasn't been computed, the state waits until all
+   * processes have computed that step.
    */
   #expand(state: number): void {
     const { layout } = this.#store;
@@ -286,7 +309,10 @@ export class ShardSearch {
     this.#keepSuccessors(state);
   }
 
-  /** Checks the step properties on the steps from a state. The successors of the state must be in `#sink`. */
+  /**
+   * Checks the step properties on the steps from a state. The successors of the state must be in
+   * `#sink`.
+   */
   #checkSteps(state: number): void {
     const { layout } = this.#store;
     const sink = this.#sink;
@@ -309,8 +335,8 @@ export class ShardSearch {
   /**
    * Stores the successors that belong to this shard, and sends the others.
    *
-   * @param state - The state whose successors are in `#sink`. Undefined for the initial states, which all processes
-   * have.
+   * @param state - The state whose successors are in `#sink`. Undefined for the initial states,
+   *   which all processes have.
    */
   #keepSuccessors(state: number | undefined): void {
     const { constraint } = this.#options;
@@ -318,8 +344,8 @@ export class ShardSearch {
     const store = this.#store;
     const sink = this.#sink;
     const parent = state === undefined ? 0 : this.#hashOf(state);
-    // Skip recently seen successors only if there is no constraint. A state outside the constraint isn't stored, and
-    // has to be counted each time it occurs.
+    // Skip recently seen successors only if there is no constraint. A state outside the constraint
+    // isn't stored, and has to be counted each time it occurs.
     if (constraint === undefined) this.#recent.dropRecent(sink);
     const slots = new Int32Array(layout.slotCount);
     for (let item = 0; item < sink.count; item += 1) {
@@ -376,7 +402,10 @@ export class ShardSearch {
     };
   }
 
-  /** Ends a breadth-first level by adding up the results of all shards. Returns why the search ends, if it does. */
+  /**
+   * Ends a breadth-first level by adding up the results of all shards. Returns why the search ends,
+   * if it does.
+   */
   #endLevel(results: readonly LevelResult[]): Ending | undefined {
     const { statesMax, depthMax } = this.#options.limits;
     for (const { tally, position, digest } of results) {
@@ -401,8 +430,8 @@ export class ShardSearch {
   }
 
   /**
-   * The states on the path to a finding. Going backward, the process that stores each predecessor announces it to the
-   * others.
+   * The states on the path to a finding. Going backward, the process that stores each predecessor
+   * announces it to the others.
    *
    * @param finding - Identifies the finding.
    */
@@ -421,7 +450,8 @@ export class ShardSearch {
   }
 
   /**
-   * Looks for the predecessor of a state among this shard's states. Undefined if another shard stores that predecessor.
+   * Looks for the predecessor of a state among this shard's states. Undefined if another shard
+   * stores that predecessor.
    */
   #parentOf({ level, slots, parent }: StateFound): StateFound | undefined {
     const wanted = Int32Array.from(slots);
@@ -449,7 +479,10 @@ export class ShardSearch {
     return [...new Set(log.notesOfAll('separated', 0)!.flatMap(({ names }) => names))].sort();
   }
 
-  /** Processes the log entries and states that arrive from other processes, until a condition is true. */
+  /**
+   * Processes the log entries and states that arrive from other processes, until a condition is
+   * true.
+   */
   async #until(condition: () => boolean): Promise<void> {
     this.#read();
     while (!condition()) {
@@ -465,13 +498,14 @@ export class ShardSearch {
       const hash = this.#system.hashOf(state, 0);
       if (!this.#store.has(state, 0, hash)) this.#store.addHere(hash, parent);
     };
-    // Read log entries first, because a batch of states may refer to local states that a log entry introduces.
+    // Read log entries first, because a batch of states may refer to local states that a log entry
+    // introduces.
     while (this.#log.read(compute) || this.#frames.read(store)) this.#checkNew();
   }
 
   /**
-   * Computes the local steps that the states in an `ask` entry of the log need. Returns the error if the spec throws
-   * one.
+   * Computes the local steps that the states in an `ask` entry of the log need. Returns the error
+   * if the spec throws one.
    */
   #compute(states: readonly StateFound[]): ShardError | undefined {
     const { position } = this.#tables;

@@ -14,35 +14,42 @@ interface Waiting {
 }
 
 /**
- * Keeps the tables of local states and steps equal in all processes of a distributed search. A process that lacks a
- * step writes an `ask` entry to the shared log. All processes compute the missing steps in the order of the log, so
- * they assign the same ids. At other times, the tables are frozen.
+ * Keeps the tables of local states and steps equal in all processes of a distributed search. A
+ * process that lacks a step writes an `ask` entry to the shared log. All processes compute the
+ * missing steps in the order of the log, so they assign the same ids. At other times, the tables
+ * are frozen.
  */
 export class SharedTables {
   /**
-   * The version of the tables: how many requests to compute missing steps (`ask` entries of the shared log) have been
-   * processed.
+   * The version of the tables: how many requests to compute missing steps (`ask` entries of the
+   * shared log) have been processed.
    */
   position = 0;
   readonly #system: TransitionSystem;
   /**
-   * A deadlock test that is only used in {@link compute}. Its cache decides which local steps get computed, so all
-   * processes must run it on the same states.
+   * A deadlock test that is only used in {@link compute}. Its cache decides which local steps get
+   * computed, so all processes must run it on the same states.
    */
   readonly #deadlocks: Deadlocks;
   readonly #sink = new Successors();
-  /** The hash of the tables of local steps after each call of {@link compute}, to verify that all processes agree. */
+  /**
+   * The hash of the tables of local steps after each call of {@link compute}, to verify that all
+   * processes agree.
+   */
   readonly #digests = [0];
   /**
-   * Each way in which states have been packed into bits, with the version of the tables (`position`) from which it
-   * applies. The packing only changes when the tables grow.
+   * Each way in which states have been packed into bits, with the version of the tables
+   * (`position`) from which it applies. The packing only changes when the tables grow.
    */
   readonly #layouts: { readonly from: number; readonly layout: StateLayout }[];
-  /** The states that can't be expanded yet, grouped by the uncomputed step or other table entry that they need. */
+  /**
+   * The states that can't be expanded yet, grouped by the uncomputed step or other table entry that
+   * they need.
+   */
   readonly #waiting = new Map<string, Waiting>();
   /**
-   * For each uncomputed step or other table entry that the other processes haven't been asked for yet, one state that
-   * needs it.
+   * For each uncomputed step or other table entry that the other processes haven't been asked for
+   * yet, one state that needs it.
    */
   #asks: number[] = [];
 
@@ -59,16 +66,16 @@ export class SharedTables {
   }
 
   /**
-   * Whether a state that had to wait can be expanded again, because the step or other table entry that it lacked has
-   * been computed.
+   * Whether a state that had to wait can be expanded again, because the step or other table entry
+   * that it lacked has been computed.
    */
   get areReady(): boolean {
     return [...this.#waiting.values()].some(({ missing }) => this.#system.isComputed?.(missing));
   }
 
   /**
-   * A hash of the tables of local states and steps as they were after `position` calls of {@link compute}. Processes
-   * compare these hashes to verify that their tables are equal.
+   * A hash of the tables of local states and steps as they were after `position` calls of
+   * {@link compute}. Processes compare these hashes to verify that their tables are equal.
    */
   digestAt(position: number): number {
     return this.#digests[position]!;
@@ -85,8 +92,8 @@ export class SharedTables {
   }
 
   /**
-   * Computes the local steps and other table entries that are needed to expand these states. That can change how states
-   * are packed.
+   * Computes the local steps and other table entries that are needed to expand these states. That
+   * can change how states are packed.
    *
    * @param begin - Called before each state.
    */
@@ -129,7 +136,10 @@ export class SharedTables {
     }
   }
 
-  /** Remembers that a state can't be expanded until the `missing` local step or other table entry is computed. */
+  /**
+   * Remembers that a state can't be expanded until the `missing` local step or other table entry is
+   * computed.
+   */
   wait(state: number, missing: Missing): void {
     const key = `${missing.kind} ${missing.of} ${missing.value}`;
     const known = this.#waiting.get(key);
@@ -140,8 +150,8 @@ export class SharedTables {
   }
 
   /**
-   * Returns and forgets one state for each missing table entry, such as a local step, that the other processes haven't
-   * been asked to compute yet.
+   * Returns and forgets one state for each missing table entry, such as a local step, that the
+   * other processes haven't been asked to compute yet.
    */
   takeAsks(): readonly number[] {
     const asks = this.#asks;
@@ -150,8 +160,8 @@ export class SharedTables {
   }
 
   /**
-   * Removes and returns the waiting states whose missing table entry, such as a local step, has been computed. They may
-   * turn out to lack another one.
+   * Removes and returns the waiting states whose missing table entry, such as a local step, has
+   * been computed. They may turn out to lack another one.
    */
   takeReady(): readonly number[] {
     const ready: number[] = [];

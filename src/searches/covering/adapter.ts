@@ -1,12 +1,13 @@
 /**
- * The covering search: stores only the states with the most messages in flight, so that it ends even if retries send
- * ever more copies. See `docs/how-it-works/10-covering.md`.
+ * The covering search: stores only the states with the most messages in flight, so that it ends
+ * even if retries send ever more copies. See `docs/how-it-works/10-covering.md`.
  *
- * Proves: if it is complete, that no run within the constraint and the horizon violates a safety property, however many
- * equal messages are in flight. It decides no deadlocks, traps or liveness: `bounded.ts` does.
- * Rests on: an extra message in flight never disabling a step or hiding a violation. `whyMessagesHinder` rules out the
- * networks and timeouts in which it could, and `CoveringRun` verifies what the properties read and which messages are
- * obsolete.
+ * Proves: if it is complete, that no run within the constraint and the horizon violates a safety
+ * property, however many equal messages are in flight. It decides no deadlocks, traps or liveness:
+ * `bounded.ts` does.
+ * Rests on: an extra message in flight never disabling a step or hiding a violation.
+ * `whyMessagesHinder` rules out the networks and timeouts in which it could, and `CoveringRun`
+ * verifies what the properties read and which messages are obsolete.
  */
 import { partKey } from '../coverage-log.ts';
 import type { SpecCoverage } from '../exercised-parts.ts';
@@ -33,7 +34,10 @@ export function whyNotCovering(model: Model, { ignored }: AsyncCheckOptions): st
   return ignored === 'error' ? 'ignored messages are errors' : whyMessagesHinder(model);
 }
 
-/** The work of one step, and of comparing the messages in flight of two states. See `workOf` for the unit. */
+/**
+ * The work of one step, and of comparing the messages in flight of two states. See `workOf` for the
+ * unit.
+ */
 const workPer = { step: 2, comparison: 0.01 };
 
 /** The work that a covering search has done, apart from computing local steps. */
@@ -55,37 +59,41 @@ interface Findings {
 }
 
 /**
- * Two covering searches take turns: an exact one, and one in which delivered messages stay in flight. The exact one
- * first runs alone for at least this much work.
+ * Two covering searches take turns: an exact one, and one in which delivered messages stay in
+ * flight. The exact one first runs alone for at least this much work.
  */
 const headStartWork = 100_000;
 /**
- * The covering search in which delivered messages stay in flight only starts once the exact one stores more than this
- * many combinations of in-flight messages per control state, on average.
+ * The covering search in which delivered messages stay in flight only starts once the exact one
+ * stores more than this many combinations of in-flight messages per control state, on average.
  */
 const bagsPerControlMin = 1.2;
-/** The covering search in which delivered messages stay in flight gets this many times the work of the exact one. */
+/**
+ * The covering search in which delivered messages stay in flight gets this many times the work of
+ * the exact one.
+ */
 const keepingShare = 5;
 /**
- * After a proof by the covering search in which delivered messages stay in flight, the exact one gets this much work to
- * confirm that the real protocol exercises the same parts of the spec.
+ * After a proof by the covering search in which delivered messages stay in flight, the exact one
+ * gets this much work to confirm that the real protocol exercises the same parts of the spec.
  */
 const confirmationWork = 1_500_000;
 /**
- * The limit on the memory of both covering searches together. Their states are JavaScript objects on Node's heap, which
- * is smaller than the computer's memory.
+ * The limit on the memory of both covering searches together. Their states are JavaScript objects
+ * on Node's heap, which is smaller than the computer's memory.
  */
 const heapBytesMax = 2 ** 30;
 /**
- * Only traces up to this length are shortened. A longer one takes seconds and gains little, since most of its steps
- * repeat loops.
+ * Only traces up to this length are shortened. A longer one takes seconds and gains little, since
+ * most of its steps repeat loops.
  */
 const shortenedStepsMax = 200;
 
 /**
- * Lets two covering searches take turns. The *exact* one follows the protocol. In the *keeping* one, a delivery leaves
- * its message in flight, so that old requests and their replies don't multiply the combinations of messages. That
- * search has more behaviors than the protocol, so its proofs count, but its counterexamples don't.
+ * Lets two covering searches take turns. The *exact* one follows the protocol. In the *keeping*
+ * one, a delivery leaves its message in flight, so that old requests and their replies don't
+ * multiply the combinations of messages. That search has more behaviors than the protocol, so its
+ * proofs count, but its counterexamples don't.
  */
 export class CoveringSearches implements SlicedSearch {
   work = 0;
@@ -96,8 +104,9 @@ export class CoveringSearches implements SlicedSearch {
   readonly #exact: CoveringRun;
   #keeping: CoveringRun | undefined;
   /**
-   * Set once the search in which delivered messages stay in flight has a proof. The exact search then goes on until it
-   * has done this much work, to confirm that the real protocol exercises the same parts of the spec.
+   * Set once the search in which delivered messages stay in flight has a proof. The exact search
+   * then goes on until it has done this much work, to confirm that the real protocol exercises the
+   * same parts of the spec.
    */
   #confirmationEnd: number | undefined;
   /** The properties whose traces `newTraces` has already returned. */
@@ -163,9 +172,9 @@ export class CoveringSearches implements SlicedSearch {
   }
 
   /**
-   * The covering search in which delivered messages stay in flight, which is started here when it is due. Undefined
-   * before that, or if it can't prove everything that the exact search might, for example after a spurious
-   * counterexample.
+   * The covering search in which delivered messages stay in flight, which is started here when it
+   * is due. Undefined before that, or if it can't prove everything that the exact search might, for
+   * example after a spurious counterexample.
    */
   #usefulKeeping(): CoveringRun | undefined {
     const exact = this.#exact;
@@ -192,15 +201,16 @@ export class CoveringSearches implements SlicedSearch {
   }
 
   /**
-   * Whichever of the two covering searches has covered all states and decided every property that covering can decide.
-   * Undefined if neither has yet.
+   * Whichever of the two covering searches has covered all states and decided every property that
+   * covering can decide. Undefined if neither has yet.
    */
   get #proof(): CoveringRun | undefined {
     if (this.#exact.isComplete) return this.#exact;
     const keeping = this.#keeping;
     if (keeping?.isComplete !== true) return undefined;
-    // Keeping delivered messages can lead beyond the constraint although the real protocol never gets there. Such a
-    // proof would only give `holds in bounds`, which is too weak, so it doesn't count.
+    // Keeping delivered messages can lead beyond the constraint although the real protocol never
+    // gets there. Such a proof would only give `holds in bounds`, which is too weak, so it doesn't
+    // count.
     const hasRealBounds = keeping.search.constrained === 0 || this.#exact.search.constrained > 0;
     return hasRealBounds && this.#undecided.every((name) => keeping.decides(name))
       ? keeping
@@ -216,8 +226,9 @@ export class CoveringSearches implements SlicedSearch {
   }
 
   /**
-   * The parts of the spec that were only exercised by the search in which delivered messages stay in flight. The real
-   * protocol may never exercise them, because they may need a message to be delivered twice.
+   * The parts of the spec that were only exercised by the search in which delivered messages stay
+   * in flight. The real protocol may never exercise them, because they may need a message to be
+   * delivered twice.
    */
   #unconfirmed(): SpecCoverage['items'] {
     const exercisedIn = (run: CoveringRun) =>
@@ -242,8 +253,8 @@ export class CoveringSearches implements SlicedSearch {
   }
 
   /**
-   * The outcome for the decided properties that have no trace. Undefined if neither of the two covering searches has a
-   * proof.
+   * The outcome for the decided properties that have no trace. Undefined if neither of the two
+   * covering searches has a proof.
    */
   outcome(): SearchOutcome | undefined {
     const proof = this.#proof;

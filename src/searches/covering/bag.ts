@@ -1,15 +1,18 @@
 /**
- * The multisets of messages in flight that the covering search compares. A count can be `many`, which stands for any
- * number.
+ * The multisets of messages in flight that the covering search compares. A count can be `many`,
+ * which stands for any number.
  */
 
 /**
- * The messages in flight, as a flat list: the id of a message, then its number of copies, and so on. It is sorted by
- * id.
+ * The messages in flight, as a flat list: the id of a message, then its number of copies, and so
+ * on. It is sorted by id.
  */
 export type Bag = readonly number[];
 
-/** The count that means "any number of copies of this message can be in flight". The literature writes ω. */
+/**
+ * The count that means "any number of copies of this message can be in flight". The literature
+ * writes ω.
+ */
 export const many = 2 ** 30;
 
 /** The value of `BagChange.taken` for a step that receives no message. */
@@ -20,15 +23,15 @@ export interface BagChange {
   /** The id of the in-flight message that the step consumes, or `noMessage`. */
   readonly taken: number;
   /**
-   * The messages that the step sends, sorted, with one entry per copy. Includes the taken message if that stays in
-   * flight.
+   * The messages that the step sends, sorted, with one entry per copy. Includes the taken message
+   * if that stays in flight.
    */
   readonly sent: readonly number[];
 }
 
 /**
- * The messages in flight after a step. If a message has `many` (any number of) copies, it still has `many` after a
- * delivery.
+ * The messages in flight after a step. If a message has `many` (any number of) copies, it still has
+ * `many` after a delivery.
  *
  * @param copiesMax - 1 if equal messages count as one, otherwise `many`.
  * @param stays - Whether a message is still in flight after the step.
@@ -65,14 +68,14 @@ export function covers(large: Bag, small: Bag): boolean {
 }
 
 /**
- * The number of bits in the result of `bitsOfBag`. With 30 bits, that result stays a small integer for the JavaScript
- * engine.
+ * The number of bits in the result of `bitsOfBag`. With 30 bits, that result stays a small integer
+ * for the JavaScript engine.
  */
 const maskBits = 30;
 
 /**
- * A bit mask of which messages are in flight, as a fast filter for `covers`: a bag can only contain all messages of
- * another bag if its mask has all the bits of the other mask.
+ * A bit mask of which messages are in flight, as a fast filter for `covers`: a bag can only contain
+ * all messages of another bag if its mask has all the bits of the other mask.
  */
 export function bitsOfBag(bag: Bag): number {
   let bits = 0;
@@ -94,9 +97,9 @@ export function copiesIn(bag: Bag, message: number): number {
 }
 
 /**
- * Karp-Miller acceleration: sets the count to `many` (any number) for each message of which `bag` has more copies than
- * an earlier bag on the same path, because the steps in between can be repeated. Returns the same array if nothing
- * changes.
+ * Karp-Miller acceleration: sets the count to `many` (any number) for each message of which `bag`
+ * has more copies than an earlier bag on the same path, because the steps in between can be
+ * repeated. Returns the same array if nothing changes.
  */
 export function accelerated(bag: Bag, earlier: Bag): Bag {
   const after = bag.map((number, at) =>

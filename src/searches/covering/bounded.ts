@@ -1,10 +1,13 @@
 /**
- * The search `bounded`: decides liveness, deadlocks and traps, which covering can't, in a model whose messages pile up.
+ * The search `bounded`: decides liveness, deadlocks and traps, which covering can't, in a model
+ * whose messages pile up.
  *
- * Proves: that no behavior with at most k copies of each message in flight violates these properties. That is
- * no proof, unless the bound has cut off nothing. If stored times age in messages, it only finds violations.
- * Rests on: the plain search, with its inference of obsolete messages. A cycle that was found by losing surplus copies
- * must replay with all copies, and a covering search must confirm such a trap.
+ * Proves: that no behavior with at most k copies of each message in flight violates these
+ * properties. That is no proof, unless the bound has cut off nothing. If stored times age in
+ * messages, it only finds violations.
+ * Rests on: the plain search, with its inference of obsolete messages. A cycle that was found by
+ * losing surplus copies must replay with all copies, and a covering search must confirm such a
+ * trap.
  */
 import { partsIn } from '../../engine/audit/found-values.ts';
 import { CoveringRun } from './covering-run.ts';
@@ -41,20 +44,25 @@ import { withoutBudgets } from '../../protocol/budgets.ts';
 /** The bounds on the copies of a message, in the order in which they are tried. */
 const bounds = [1, 2, 3, 4, 8, 16, 32, 64];
 /**
- * The work for all bounds on copies after the first one, together: usually about 3 seconds. It is 30 seconds while a
- * property is `unknown`, or while some local states that the covering search has found need more copies.
+ * The work for all bounds on copies after the first one, together: usually about 3 seconds. It is
+ * 30 seconds while a property is `unknown`, or while some local states that the covering search has
+ * found need more copies.
  */
 const higherBoundsWork = { usual: 3_000_000, inDoubt: 30_000_000 };
 /**
- * The limits of the bounded search if messages contain timestamps that age. The search can then only look for
- * violations.
+ * The limits of the bounded search if messages contain timestamps that age. The search can then
+ * only look for violations.
  */
 const stamped = { copiesMax: 2, work: 3_000_000 };
 /**
- * The most work that a covering search may spend to confirm that a trap is real with any number of copies of messages.
+ * The most work that a covering search may spend to confirm that a trap is real with any number of
+ * copies of messages.
  */
 const trapWork = 5_000_000;
-/** The work charged for each slice of a search, because the search for cycles reports no work of its own. */
+/**
+ * The work charged for each slice of a search, because the search for cycles reports no work of its
+ * own.
+ */
 const workPerSlice = 500;
 
 interface BoundedOptions extends AidedOptions {
@@ -64,12 +72,13 @@ interface BoundedOptions extends AidedOptions {
 }
 
 /**
- * Raises the bound on the copies of each message in flight up to the user's `copiesMax`, or for as long as that is cheap.
+ * Raises the bound on the copies of each message in flight up to the user's `copiesMax`, or for as
+ * long as that is cheap.
  *
- * Each bound has two searches. The first cuts off the states beyond the bound, as a constraint does. That hides a
- * sender that resends forever to a process that is down, because no state repeats. So the second search loses the
- * surplus copies instead, which closes such cycles. Its counterexamples count only if the protocol, which loses
- * nothing, has them too.
+ * Each bound has two searches. The first cuts off the states beyond the bound, as a constraint
+ * does. That hides a sender that resends forever to a process that is down, because no state
+ * repeats. So the second search loses the surplus copies instead, which closes such cycles. Its
+ * counterexamples count only if the protocol, which loses nothing, has them too.
  */
 export class BoundedSearch implements SlicedSearch {
   work = 0;
@@ -82,15 +91,15 @@ export class BoundedSearch implements SlicedSearch {
   readonly #results = new Map<string, PropertyResult>();
   #search: ExplicitSearch | undefined;
   /**
-   * The total work at which the current search is given up. The search with the lowest bound on copies has no such
-   * limit.
+   * The total work at which the current search is given up. The search with the lowest bound on
+   * copies has no such limit.
    */
   #workEnd = Infinity;
   /** The caller's limit, such as `statesMax`, that has ended one of the searches, if any. */
   #limit: EarlyEnding | undefined;
   /**
-   * The outcome whose counts of states are reported: that of the last complete search that cuts off states with too
-   * many copies, or else that of the first complete search.
+   * The outcome whose counts of states are reported: that of the last complete search that cuts off
+   * states with too many copies, or else that of the first complete search.
    */
   #outcome: SearchOutcome | undefined;
 
@@ -110,8 +119,8 @@ export class BoundedSearch implements SlicedSearch {
   }
 
   /**
-   * Whether messages contain timestamps that age. Surplus copies of a message then can't be dropped, so this search
-   * only looks for violations.
+   * Whether messages contain timestamps that age. Surplus copies of a message then can't be
+   * dropped, so this search only looks for violations.
    */
   get #hasStamps(): boolean {
     return this.tables?.aging?.hasStampedMessages === true;
@@ -167,23 +176,24 @@ export class BoundedSearch implements SlicedSearch {
   }
 
   /**
-   * The results with at most `max` copies of each message, from a search that cuts off states with more and one that
-   * loses the surplus. Undefined if they need too much work or memory. Empty if messages contain timestamps, because
-   * only violations count then, and these are recorded directly.
+   * The results with at most `max` copies of each message, from a search that cuts off states with
+   * more and one that loses the surplus. Undefined if they need too much work or memory. Empty if
+   * messages contain timestamps, because only violations count then, and these are recorded
+   * directly.
    */
   *#resultsAt(
     max: number,
     names: readonly string[],
   ): Pausable<readonly PropertyResult[] | undefined> {
     const { properties } = this.#model;
-    // A path to a goal stays valid if surplus copies of messages are lost. So `alwaysReachable` properties only need
-    // the search that loses them, and not the one that cuts off states.
+    // A path to a goal stays valid if surplus copies of messages are lost. So `alwaysReachable`
+    // properties only need the search that loses them, and not the one that cuts off states.
     const goals = names.filter((name) => hasTrait(properties[name], 'needsGoalSearch'));
     const others = names.filter((name) => !goals.includes(name));
     const cut = yield* this.#searched({ max, beyond: 'cut off' }, others);
     if (cut === undefined) return undefined;
-    // Record the violations from the search that cuts off states with too many copies of a message right away. The next
-    // search, which loses the surplus copies instead, may run out of time.
+    // Record the violations from the search that cuts off states with too many copies of a message
+    // right away. The next search, which loses the surplus copies instead, may run out of time.
     for (const result of cut)
       if (result.verdict === 'violated') this.#results.set(result.name, result);
     if (this.#hasStamps) return [];
@@ -199,9 +209,9 @@ export class BoundedSearch implements SlicedSearch {
     if (lossy === undefined) return undefined;
     const results = cut.map((result) => {
       const other = lossy.find(({ name }) => name === result.name);
-      // The search that loses surplus copies of messages has runs that the search which cuts off such states lacks. But
-      // it can't tell whether a fair run stays within the bound on copies. So use its result only if that is a
-      // violation, or has the same verdict as the other search.
+      // The search that loses surplus copies of messages has runs that the search which cuts off
+      // such states lacks. But it can't tell whether a fair run stays within the bound on copies.
+      // So use its result only if that is a violation, or has the same verdict as the other search.
       const isBetter = other?.verdict === 'violated' || other?.verdict === result.verdict;
       return isBetter ? other : result;
     });
@@ -215,16 +225,17 @@ export class BoundedSearch implements SlicedSearch {
     names: readonly string[],
   ): Pausable<readonly PropertyResult[] | undefined> {
     if (names.length === 0) return [];
-    // Only the search with the lowest bound on copies gets the caller's `statesMax`. Those with higher bounds end
-    // within seconds anyway, and a limit on their states would only keep the check from offering a bound.
+    // Only the search with the lowest bound on copies gets the caller's `statesMax`. Those with
+    // higher bounds end within seconds anyway, and a limit on their states would only keep the
+    // check from offering a bound.
     const statesMax = this.#workEnd === Infinity ? this.#options.statesMax : undefined;
     const options = { ...this.#options, statesMax, copies, keepGoing: true };
     const search = new ExplicitSearch(askingOnly(this.#model, names), options);
     this.#search = search;
     const { work: workBefore, localSteps: stepsBefore } = this;
     for (let slices = 0; search.advance();) {
-      // If `isPauseDue` has cut a slice short, don't charge for it yet. Such pauses depend on the computer's clock, and
-      // the counted work must be the same each time.
+      // If `isPauseDue` has cut a slice short, don't charge for it yet. Such pauses depend on the
+      // computer's clock, and the counted work must be the same each time.
       if (search.isInSlice) {
         if (this.#options.isPauseDue?.() === true) yield;
         continue;
@@ -250,8 +261,9 @@ export class BoundedSearch implements SlicedSearch {
   }
 
   /**
-   * Confirms a trap that was found while surplus copies of messages were lost, since the goal may need these copies. A
-   * covering search from the trap decides whether any number of copies can reach the goal.
+   * Confirms a trap that was found while surplus copies of messages were lost, since the goal may
+   * need these copies. A covering search from the trap decides whether any number of copies can
+   * reach the goal.
    */
   *#confirmed(result: PropertyResult): Pausable<PropertyResult> {
     const { name, trace } = result;
@@ -307,8 +319,8 @@ function copiesAtStart(model: Model): number {
 }
 
 /**
- * The model that asks whether the goal of a property is reachable. As in any search for a goal, no constraint or budget
- * applies.
+ * The model that asks whether the goal of a property is reachable. As in any search for a goal, no
+ * constraint or budget applies.
  */
 function withGoal(model: Model, name: string): Model {
   const { says, holds } = model.properties[name] as AlwaysReachable;

@@ -10,8 +10,9 @@ import type { System } from '../../engine/system/system.ts';
 import { noMessage, type BagChange } from './bag.ts';
 
 /**
- * A *control state*: everything in a state except the multiset (bag) of messages in flight. It has the local states,
- * monitors, fault budgets and ordered queues, and also the messages that a property reads.
+ * A *control state*: everything in a state except the multiset (bag) of messages in flight. It has
+ * the local states, monitors, fault budgets and ordered queues, and also the messages that a
+ * property reads.
  */
 export interface Control {
   /** The position of this control state in `Controls.all`. */
@@ -23,28 +24,28 @@ export interface Control {
 }
 
 /**
- * A *move* (a transition rule, such as "the server, while idle, receives this request"), split into its effect on the
- * messages in flight and its effect on the rest of the state.
+ * A *move* (a transition rule, such as "the server, while idle, receives this request"), split into
+ * its effect on the messages in flight and its effect on the rest of the state.
  */
 export interface ControlMove extends Move, BagChange {
   /**
-   * The index in the state array of the process, channel or environment that acts. `value` is the entry at that index
-   * before the step.
+   * The index in the state array of the process, channel or environment that acts. `value` is the
+   * entry at that index before the step.
    */
   readonly slot: number;
   readonly value: number;
   /** Whether the step only loses a message in flight. */
   readonly isLoss: boolean;
   /**
-   * Whether the covering search has found this step enabled in some state. Only then does it count as exercised in the
-   * coverage report.
+   * Whether the covering search has found this step enabled in some state. Only then does it count
+   * as exercised in the coverage report.
    */
   isEnabled: boolean;
 }
 
 /**
- * A step from a specific control state: its action, its effect on the messages in flight, and the control state that it
- * leads to.
+ * A step from a specific control state: its action, its effect on the messages in flight, and the
+ * control state that it leads to.
  */
 export interface ControlStep extends BagChange {
   readonly action: number;
@@ -52,8 +53,8 @@ export interface ControlStep extends BagChange {
 }
 
 /**
- * One entry of the state array, such as a process with its inbox, split in two: the `value` that remains in the control
- * state, and the ids of the unordered messages in `sent`.
+ * One entry of the state array, such as a process with its inbox, split in two: the `value` that
+ * remains in the control state, and the ids of the unordered messages in `sent`.
  */
 interface Split {
   readonly value: number;
@@ -63,8 +64,8 @@ interface Split {
 const ascending = (left: number, right: number) => left - right;
 
 /**
- * Stores the control states of a covering search, and finds their moves (transition rules). It has no semantics of its
- * own: all moves come from the system.
+ * Stores the control states of a covering search, and finds their moves (transition rules). It has
+ * no semantics of its own: all moves come from the system.
  */
 export class Controls {
   readonly all: Control[] = [];
@@ -72,8 +73,9 @@ export class Controls {
   readonly moves: ControlMove[] = [];
   readonly system: System;
   /**
-   * Whether an unordered message in flight contains a timestamp that ages. Such a message changes with each tick, so it
-   * can't be kept apart from the control state, and the covering search is invalid.
+   * Whether an unordered message in flight contains a timestamp that ages. Such a message changes
+   * with each tick, so it can't be kept apart from the control state, and the covering search is
+   * invalid.
    */
   hasStampedBag = false;
   readonly #readTypes: ReadonlySet<string>;
@@ -82,17 +84,17 @@ export class Controls {
   readonly #inbox: InboxMoves;
   readonly #channel: ChannelMoves;
   /**
-   * Caches, by index in the state array and then by the entry there. `#own` has the moves (transition rules) that need
-   * no unordered message, `#received` those for each message, and `#splits` the entry split into control state and
-   * unordered messages.
+   * Caches, by index in the state array and then by the entry there. `#own` has the moves
+   * (transition rules) that need no unordered message, `#received` those for each message, and
+   * `#splits` the entry split into control state and unordered messages.
    */
   readonly #own: (readonly ControlMove[])[][] = [];
   readonly #received: Map<number, readonly ControlMove[]>[][];
   readonly #splits: Split[][];
 
   /**
-   * @param readTypes - The types of messages that properties read. These messages stay in the control state, so that
-   *   their exact numbers are known.
+   * @param readTypes - The types of messages that properties read. These messages stay in the
+   *   control state, so that their exact numbers are known.
    */
   constructor(system: System, readTypes: ReadonlySet<string>) {
     const { steps } = system.moves;
@@ -106,8 +108,9 @@ export class Controls {
   }
 
   /**
-   * Splits a whole state into a control state and the unordered messages in flight. The result has the form of a step
-   * without an action, which leads to that control state and sends all these messages.
+   * Splits a whole state into a control state and the unordered messages in flight. The result has
+   * the form of a step without an action, which leads to that control state and sends all these
+   * messages.
    */
   arrivalAt(state: Int32Array): ControlStep {
     const splits = [...state].map((value, slot) => this.#split(slot, value));
@@ -118,8 +121,8 @@ export class Controls {
   }
 
   /**
-   * The moves (transition rules) of a control state that need no unordered message, such as timeouts, stimuli and
-   * deliveries from fifo channels.
+   * The moves (transition rules) of a control state that need no unordered message, such as
+   * timeouts, stimuli and deliveries from fifo channels.
    */
   movesOf({ slots }: Control): readonly ControlMove[] {
     const moves: ControlMove[] = [];
@@ -145,7 +148,8 @@ export class Controls {
   }
 
   /**
-   * The moves (transition rules) of a control state that deliver, lose or duplicate one unordered message in flight.
+   * The moves (transition rules) of a control state that deliver, lose or duplicate one unordered
+   * message in flight.
    */
   movesOn({ slots }: Control, message: number): readonly ControlMove[] {
     const { stateSlots } = this.system;
@@ -163,8 +167,8 @@ export class Controls {
   }
 
   /**
-   * Applies a move (a transition rule) to a control state. Undefined if the move is disabled there, for example because
-   * its fault budget is used up.
+   * Applies a move (a transition rule) to a control state. Undefined if the move is disabled there,
+   * for example because its fault budget is used up.
    */
   take(from: Control, move: ControlMove): ControlStep | undefined {
     const { tables, aging } = this.system.stateSlots;
@@ -172,8 +176,8 @@ export class Controls {
     let { sent } = move;
     if (own === value && effects.length === 0) return { action, taken, sent, to: from };
     const slots = from.slots.slice();
-    // A fifo channel only gets its entry in the state array when it is first needed, so an older control state may lack
-    // some. Add these channels as empty.
+    // A fifo channel only gets its entry in the state array when it is first needed, so an older
+    // control state may lack some. Add these channels as empty.
     while (slots.length < tables.slotCount) slots.push(0);
     slots[owner] = own;
     let hash = from.hash ^ tables.hashChange(owner, value, own);
@@ -225,8 +229,8 @@ export class Controls {
     const sent = [...own.sent];
     const effects: Effect[] = [];
     for (const effect of move.effects) {
-      // Most effects only add a message to an inbox, whatever the receiver's state. Applying such an effect to the
-      // empty inbox reveals that message.
+      // Most effects only add a message to an inbox, whatever the receiver's state. Applying such
+      // an effect to the empty inbox reveals that message.
       const inbox = effect.parts?.kind === 'messages' ? effect.parts.apply(0) : 0;
       const [message] = this.system.stateSlots.inboxes.items(inbox);
       if (message !== undefined && this.#isInBag(message)) sent.push(message);

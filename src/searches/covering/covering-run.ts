@@ -1,6 +1,6 @@
 /**
- * Applies the covering algorithm of `covering-search.ts` to a model: evaluates its properties, verifies the assumptions
- * of the algorithm, and turns findings into replayed traces.
+ * Applies the covering algorithm of `covering-search.ts` to a model: evaluates its properties,
+ * verifies the assumptions of the algorithm, and turns findings into replayed traces.
  */
 import { FaultlineError } from '../../base/errors.ts';
 import type { Model } from '../../protocol/model.ts';
@@ -34,40 +34,41 @@ import { realPathTo } from './real-path.ts';
 /** The options of a {@link CoveringRun}. */
 export interface CoveringOptions {
   /**
-   * Whether a delivered message stays in flight. That often needs far fewer states, but adds behaviors, so only a proof
-   * counts and a counterexample doesn't.
+   * Whether a delivered message stays in flight. That often needs far fewer states, but adds
+   * behaviors, so only a proof counts and a counterexample doesn't.
    */
   readonly keepsMessages?: boolean;
   /**
-   * A trace at whose end the search starts, instead of at the initial states. The search then builds no traces of its
-   * own.
+   * A trace at whose end the search starts, instead of at the initial states. The search then
+   * builds no traces of its own.
    */
   readonly after?: Trace;
   readonly compareAll?: boolean | undefined;
 }
 
 /**
- * A search that has wrongly dropped a message as obsolete goes on until it has this many times the states of its
- * previous attempt. That way, it finds more such mistakes before it starts again.
+ * A search that has wrongly dropped a message as obsolete goes on until it has this many times the
+ * states of its previous attempt. That way, it finds more such mistakes before it starts again.
  */
 const roundGrowth = 4;
 /**
- * The covering search pauses after this many states, or sooner after `localStepsPerSlice` local steps or
- * `comparisonsPerSlice` comparisons of the messages in flight.
+ * The covering search pauses after this many states, or sooner after `localStepsPerSlice` local
+ * steps or `comparisonsPerSlice` comparisons of the messages in flight.
  */
 const statesPerSlice = 200;
 const localStepsPerSlice = 300;
 /**
- * A search that has wrongly dropped a message as obsolete goes on until it has `roundGrowth` times the states of its
- * previous attempt. For the first attempt, this number stands in for those states.
+ * A search that has wrongly dropped a message as obsolete goes on until it has `roundGrowth` times
+ * the states of its previous attempt. For the first attempt, this number stands in for those
+ * states.
  */
 const firstRoundStates = 500;
 /** The estimated bytes of one cached `ControlMove`. */
 const bytesPerMove = 250;
 
 /**
- * The compiled system, control states and properties of a covering search. They are rebuilt when an assumption turns
- * out to be wrong.
+ * The compiled system, control states and properties of a covering search. They are rebuilt when an
+ * assumption turns out to be wrong.
  */
 interface Tables {
   readonly system: System;
@@ -80,26 +81,35 @@ interface Tables {
 }
 
 /**
- * Decides properties with a {@link CoveringSearch}, in slices. The model must pass `whyMessagesHinder`, and have only
- * properties that pass `isCoverable`.
+ * Decides properties with a {@link CoveringSearch}, in slices. The model must pass
+ * `whyMessagesHinder`, and have only properties that pass `isCoverable`.
  *
- * It assumes that no property reads messages or counts faults, that a message without an effect is obsolete, and that
- * local states with equal data can be merged. It verifies each assumption, and starts again with what it has learned if
- * one is wrong.
+ * It assumes that no property reads messages or counts faults, that a message without an effect is
+ * obsolete, and that local states with equal data can be merged. It verifies each assumption, and
+ * starts again with what it has learned if one is wrong.
  */
 export class CoveringRun {
-  /** The counterexamples and witnesses by property name, each replayed through the reference semantics. */
+  /**
+   * The counterexamples and witnesses by property name, each replayed through the reference
+   * semantics.
+   */
   readonly traces = new Map<string, Trace>();
-  /** The properties for which this search has found a violation or a witness, with or without a trace. */
+  /**
+   * The properties for which this search has found a violation or a witness, with or without a
+   * trace.
+   */
   readonly found = new Set<string>();
-  /** For each property that the covering search can't prove, the reason as a clause for the report. */
+  /**
+   * For each property that the covering search can't prove, the reason as a clause for the report.
+   */
   readonly unsuited = new Map<string, string>();
   /** Why the covering search has given up on all properties, as a clause for the report. */
   refusal: string | undefined;
   /** Whether this search has covered all states, and verified its assumptions. */
   isComplete = false;
   /**
-   * Whether the search has found a loop that adds messages which aren't obsolete, so that their number is unbounded.
+   * Whether the search has found a loop that adds messages which aren't obsolete, so that their
+   * number is unbounded.
    */
   hasRepeats = false;
   /** The effort of the earlier attempts, which were abandoned because an assumption was wrong. */
@@ -118,8 +128,8 @@ export class CoveringRun {
   #obsolete: ObsoleteMessages | undefined;
   #work!: Pausable<void>;
   /**
-   * The violations and witnesses found since the last pause, which aren't confirmed yet. They are discarded if a
-   * property has read messages that the control states lack.
+   * The violations and witnesses found since the last pause, which aren't confirmed yet. They are
+   * discarded if a property has read messages that the control states lack.
    */
   #findings: { readonly name: string; readonly state: CoveringState }[] = [];
 
@@ -141,14 +151,16 @@ export class CoveringRun {
   }
 
   /**
-   * Whether this search has taken every transition of the charts that the protocol can take. It may have missed one if
-   * it dropped a message as obsolete on which a chart takes a transition.
+   * Whether this search has taken every transition of the charts that the protocol can take. It may
+   * have missed one if it dropped a message as obsolete on which a chart takes a transition.
    */
   get hasAllTransitions(): boolean {
     return this.isComplete && this.#search.constrained === 0 && this.#obsolete?.isAnyTaken !== true;
   }
 
-  /** The counts of this search's operations so far, including the attempts that it has abandoned. */
+  /**
+   * The counts of this search's operations so far, including the attempts that it has abandoned.
+   */
   get effort(): CoveringEffort {
     const { system, controls } = this.#tables;
     const earlier = this.#earlier;
@@ -187,8 +199,9 @@ export class CoveringRun {
     const open = safetyOf(model).filter(([name]) => !this.unsuited.has(name));
     const constraint = constraintOf(model);
     const checker = new Checker(open.map((entry) => checkOf(system, entry, judges)));
-    // With aging, each tick shifts the stored times into the past. A step invariant has to see a step without that
-    // shift, but control states only have the shifted times. So this search can't decide properties of steps.
+    // With aging, each tick shifts the stored times into the past. A step invariant has to see a
+    // step without that shift, but control states only have the shifted times. So this search can't
+    // decide properties of steps.
     for (const { index } of system.stateSlots.aging === undefined ? [] : [...checker.open.step]) {
       this.unsuited.set(open[index]![0], 'is about steps, between which times age');
       checker.close(index);
@@ -224,8 +237,8 @@ export class CoveringRun {
     Object.assign(this.#earlier, ofSearch, tables === 'new tables' && { moves, localSteps });
     if (tables === 'new tables') {
       this.#tables = this.#newTables();
-      // Forget that a loop has seemed to add messages without end. The new search tracks the messages that the
-      // constraint reads, so the constraint may now cut that loop off.
+      // Forget that a loop has seemed to add messages without end. The new search tracks the
+      // messages that the constraint reads, so the constraint may now cut that loop off.
       this.hasRepeats = false;
     }
     this.#newSearch();
@@ -256,8 +269,8 @@ export class CoveringRun {
     const starts = initialStates(system);
     if (after !== undefined)
       return [retraceActions(system, after).at(-1)?.slots ?? starts[after.initial]!];
-    // A `refines` property may read the messages in flight in an initial state. Control states lack these messages, so
-    // check the whole initial states here.
+    // A `refines` property may read the messages in flight in an initial state. Control states lack
+    // these messages, so check the whole initial states here.
     for (const slots of starts) {
       for (const check of checker.find('state', packedState(system, slots), 0))
         this.found.add(names[check]!);
@@ -266,8 +279,8 @@ export class CoveringRun {
   }
 
   /**
-   * Whether the search has dropped a message as obsolete that has an effect later. The states found are real, but some
-   * are missing.
+   * Whether the search has dropped a message as obsolete that has an effect later. The states found
+   * are real, but some are missing.
    */
   get #isWrong(): boolean {
     return this.#obsolete?.wrong !== undefined;
@@ -282,8 +295,8 @@ export class CoveringRun {
   }
 
   /**
-   * Marks a step invariant or refinement as undecidable by this search if it rejects a stuttering step, because the
-   * search skips the steps that only change the messages in flight.
+   * Marks a step invariant or refinement as undecidable by this search if it rejects a stuttering
+   * step, because the search skips the steps that only change the messages in flight.
    */
   #requireStuttering(words: Int32Array): void {
     const { checker, names } = this.#tables;
@@ -291,8 +304,8 @@ export class CoveringRun {
       try {
         if (!finds(words, 0, words, 0)) continue;
       } catch (error) {
-        // The property throws on a step that changes nothing, which the protocol may never take. Don't report the error
-        // here: the plain search does if the protocol has such a step.
+        // The property throws on a step that changes nothing, which the protocol may never take.
+        // Don't report the error here: the plain search does if the protocol has such a step.
         if (!(error instanceof FaultlineError)) throw error;
       }
       this.unsuited.set(names[index]!, 'rejects a step that changes only messages in flight');
@@ -316,8 +329,9 @@ export class CoveringRun {
   }
 
   /**
-   * Reacts if a property has read something that the control states lack, such as a type of message: restarts the
-   * search with that information, or gives up. Returns whether anything was lacking.
+   * Reacts if a property has read something that the control states lack, such as a type of
+   * message: restarts the search with that information, or gives up. Returns whether anything was
+   * lacking.
    */
   #restartIfReadsMore(): boolean {
     const { queries, environmentSlot } = this.#tables.system.stateSlots;
@@ -383,8 +397,8 @@ export class CoveringRun {
   }
 
   /**
-   * Throws an error of the spec with the trace that leads to it. If the real protocol may never reach the error, the
-   * search starts again or gives up instead.
+   * Throws an error of the spec with the trace that leads to it. If the real protocol may never
+   * reach the error, the search starts again or gives up instead.
    */
   #fail(error: FaultlineError): void {
     if (this.#tables.forms.isMistaken()) {
@@ -437,8 +451,8 @@ export class CoveringRun {
   }
 
   /**
-   * Whether a predicate is true in some control state found so far. Undefined if the predicate reads messages or counts
-   * of faults that control states lack.
+   * Whether a predicate is true in some control state found so far. Undefined if the predicate
+   * reads messages or counts of faults that control states lack.
    */
   isEver(name: string, holds: Parameters<typeof compileStatePredicate>[2]): boolean | undefined {
     const { system } = this.#tables;
@@ -452,8 +466,8 @@ export class CoveringRun {
       const isTrue = this.#search.controls.some(({ slots }) => test(packedState(system, slots), 0));
       return isBlind() ? undefined : isTrue;
     } catch (error) {
-      // The error may be spurious: the predicate may rely on a message that control states lack, or the real protocol
-      // may never reach this control state.
+      // The error may be spurious: the predicate may rely on a message that control states lack, or
+      // the real protocol may never reach this control state.
       if (isBlind() || this.#options.keepsMessages === true) return undefined;
       throw error;
     }
@@ -463,7 +477,9 @@ export class CoveringRun {
 const readsAll =
   'reads all messages in flight, and not only those of one type with view.inFlight(type)';
 
-/** Counts of the operations that a {@link CoveringRun} has done, from which its work is computed. */
+/**
+ * Counts of the operations that a {@link CoveringRun} has done, from which its work is computed.
+ */
 export type CoveringEffort = Readonly<
   Record<'generated' | 'comparisons' | 'followed' | 'moves' | 'localSteps', number>
 >;

@@ -1,6 +1,6 @@
 /**
- * Karp and Miller's algorithm, which is the core of the covering search. It splits a state into a *bag*, the unordered
- * messages in flight, and a *control state*, which is everything else.
+ * Karp and Miller's algorithm, which is the core of the covering search. It splits a state into a
+ * *bag*, the unordered messages in flight, and a *control state*, which is everything else.
  */
 import type { Pausable } from '../../engine/explore/pausable.ts';
 import type { ObsoleteMessages } from '../../engine/system/obsolete-messages.ts';
@@ -17,8 +17,8 @@ import {
 import type { Control, ControlMove, Controls, ControlStep } from './controls.ts';
 
 /**
- * A state of the covering search: a control state with a multiset (bag) of messages in flight. It stands for all states
- * with this control state and at most these messages in flight.
+ * A state of the covering search: a control state with a multiset (bag) of messages in flight. It
+ * stands for all states with this control state and at most these messages in flight.
  */
 export interface CoveringState {
   /** The step that leads to this state. `step.to` is this state's control state. */
@@ -29,40 +29,46 @@ export interface CoveringState {
   /** The number of states on the path from an initial state, including this one. */
   readonly depth: number;
   /**
-   * The repeatable loops that end in this state and add messages. Because of them, these messages count as having any
-   * number of copies (`many`).
+   * The repeatable loops that end in this state and add messages. Because of them, these messages
+   * count as having any number of copies (`many`).
    */
   readonly loops: readonly CoveringLoop[];
   /**
-   * Whether a later state has the same control state and at least these messages, so that this one needn't be expanded.
+   * Whether a later state has the same control state and at least these messages, so that this one
+   * needn't be expanded.
    */
   isCovered: boolean;
 }
 
 /**
- * A path that returns to the control state of its start with at least the same messages in flight, so that it can be
- * repeated.
+ * A path that returns to the control state of its start with at least the same messages in flight,
+ * so that it can be repeated.
  */
 export interface CoveringLoop {
   readonly start: CoveringState;
-  /** The messages in flight after one pass through this repeatable path, which begins at `start`. */
+  /**
+   * The messages in flight after one pass through this repeatable path, which begins at `start`.
+   */
   readonly bag: Bag;
 }
 
 /** What a {@link CoveringSearch} needs. */
 export interface CoveringTask {
   readonly controls: Controls;
-  /** Whether a delivery leaves its message in flight. The search then finds states that the protocol may not have. */
+  /**
+   * Whether a delivery leaves its message in flight. The search then finds states that the protocol
+   * may not have.
+   */
   readonly keepsMessages: boolean;
   /**
-   * Decides which messages in flight are obsolete, so that the search can drop them. If it is set, the search also
-   * skips the steps that lose a message. Both shortcuts only change the count of faults, so this field is undefined if
-   * a property reads that count.
+   * Decides which messages in flight are obsolete, so that the search can drop them. If it is set,
+   * the search also skips the steps that lose a message. Both shortcuts only change the count of
+   * faults, so this field is undefined if a property reads that count.
    */
   readonly obsolete: ObsoleteMessages | undefined;
   /**
-   * Called when a control state is first reached, to check the properties in it. Returns whether that state satisfies
-   * the constraint.
+   * Called when a control state is first reached, to check the properties in it. Returns whether
+   * that state satisfies the constraint.
    */
   readonly onControl: (state: CoveringState) => boolean;
   /** Called for each step that changes the control state, to check the step properties. */
@@ -70,52 +76,58 @@ export interface CoveringTask {
 }
 
 /**
- * Work is counted in comparisons of the messages in flight of two states. A list of messages (a `Bag`) up to this
- * length counts as one comparison. A longer one adds to `comparisons` in proportion to its length.
+ * Work is counted in comparisons of the messages in flight of two states. A list of messages (a
+ * `Bag`) up to this length counts as one comparison. A longer one adds to `comparisons` in
+ * proportion to its length.
  */
 const usualBagLength = 64;
 
 /**
- * Work is counted in comparisons of the messages in flight. Building a list of messages costs `extraEntry` for each
- * entry beyond `usualBagLength`. Storing a state costs `rival` for each stored state with the same control state.
+ * Work is counted in comparisons of the messages in flight. Building a list of messages costs
+ * `extraEntry` for each entry beyond `usualBagLength`. Storing a state costs `rival` for each
+ * stored state with the same control state.
  */
 const comparisonsPer = { extraEntry: 4, rival: 3 };
 /**
- * Estimates of memory: for a control state and each entry of its array, and for a stored state and each entry of its
- * list of messages.
+ * Estimates of memory: for a control state and each entry of its array, and for a stored state and
+ * each entry of its list of messages.
  */
 const bytesPer = { control: 300, slot: 8, state: 300, bagEntry: 10 };
 
 /**
- * The expansion of a state pauses after this many comparisons of the messages in flight. `#saturated`, which takes all
- * steps that only add messages, can't pause, so it stops at this limit.
+ * The expansion of a state pauses after this many comparisons of the messages in flight.
+ * `#saturated`, which takes all steps that only add messages, can't pause, so it stops at this
+ * limit.
  */
 export const comparisonsPerSlice = 5_000_000;
 /** Toward `comparisonsPerSlice`, computing a local step counts as this many comparisons. */
 const comparisonsPerLocalStep = 2000;
 /**
- * `#saturated` makes at most this many passes over the steps that only add messages. This limit stops it sooner than
- * `comparisonsPerSlice` if each pass adds only a few new messages.
+ * `#saturated` makes at most this many passes over the steps that only add messages. This limit
+ * stops it sooner than `comparisonsPerSlice` if each pass adds only a few new messages.
  */
 const saturationRoundsMax = 100;
 
 const noLoops: readonly CoveringLoop[] = [];
 
 /**
- * Finds every reachable control state, and every step between two control states, however many messages are in flight.
+ * Finds every reachable control state, and every step between two control states, however many
+ * messages are in flight.
  *
- * A state can do everything that the same control state can do with fewer messages: it *covers* that state. So the
- * search stores only the states that no other covers. If a path returns to a control state with more messages, that
- * path can be repeated, so there can be any number (`many`) of these messages. The search ends if there are finitely
- * many control states and different messages.
+ * A state can do everything that the same control state can do with fewer messages: it *covers*
+ * that state. So the search stores only the states that no other covers. If a path returns to a
+ * control state with more messages, that path can be repeated, so there can be any number (`many`)
+ * of these messages. The search ends if there are finitely many control states and different
+ * messages.
  *
  * Cost: for each successor, one comparison with each stored state that has the same control state.
- * Source: Karp & Miller, "Parallel program schemata", Journal of Computer and System Sciences 3(2), 1969, §4.
+ * Source: Karp & Miller, "Parallel program schemata", Journal of Computer and System Sciences 3(2),
+ * 1969, §4.
  */
 export class CoveringSearch {
   /**
-   * The number of stored states, without those for which another state has the same control state and more messages.
-   * `controlCount` is the number of different control states among them.
+   * The number of stored states, without those for which another state has the same control state
+   * and more messages. `controlCount` is the number of different control states among them.
    */
   distinct = 0;
   controlCount = 0;
@@ -123,20 +135,20 @@ export class CoveringSearch {
   constrained = 0;
   depth = 0;
   /**
-   * How often the messages in flight of two states were compared so far, weighted by the cost. It measures the work of
-   * the search.
+   * How often the messages in flight of two states were compared so far, weighted by the cost. It
+   * measures the work of the search.
    */
   comparisons = 0;
   /** The estimated bytes of the states that the covering search has stored. */
   bytes = 0;
   /**
-   * Whether a loop has added messages. Unless equal messages count as one, the protocol then has infinitely many
-   * states.
+   * Whether a loop has added messages. Unless equal messages count as one, the protocol then has
+   * infinitely many states.
    */
   hasRepeats = false;
   /**
-   * The state that is being expanded or checked, and the message that is being delivered. If the spec throws an error,
-   * they tell where it happened.
+   * The state that is being expanded or checked, and the message that is being delivered. If the
+   * spec throws an error, they tell where it happened.
    */
   current: CoveringState | undefined;
   currentMessage = noMessage;
@@ -145,8 +157,8 @@ export class CoveringSearch {
   readonly #copiesMax: number;
   readonly #losesAcrossPartitions: boolean;
   /**
-   * For the index of each control state, the stored states with that control state, without those whose messages are
-   * all in another of them. Null if the control state is outside the constraint.
+   * For the index of each control state, the stored states with that control state, without those
+   * whose messages are all in another of them. Null if the control state is outside the constraint.
    */
   readonly #stored: (CoveringState[] | null | undefined)[] = [];
   readonly #unsaturated = new WeakSet<CoveringState>();
@@ -155,8 +167,8 @@ export class CoveringSearch {
   /** For the id of each message that has been in flight, the index of its receiver. */
   readonly #receivers: number[] = [];
   /**
-   * The messages that were dropped as obsolete while the current state was expanded, each with the control state in
-   * which it was dropped.
+   * The messages that were dropped as obsolete while the current state was expanded, each with the
+   * control state in which it was dropped.
    */
   readonly #dropped: { readonly control: Control; readonly message: number }[] = [];
 
@@ -172,14 +184,17 @@ export class CoveringSearch {
     return this.#level.length + this.#nextLevel.length;
   }
 
-  /** The control states (states without their unordered messages) found so far that satisfy the constraint. */
+  /**
+   * The control states (states without their unordered messages) found so far that satisfy the
+   * constraint.
+   */
   get controls(): readonly Control[] {
     return this.#task.controls.all.filter(({ index }) => this.#stored[index]);
   }
 
   /**
-   * The cost of the search so far, counted in comparisons of the messages in flight, with local steps converted to that
-   * unit.
+   * The cost of the search so far, counted in comparisons of the messages in flight, with local
+   * steps converted to that unit.
    */
   get #cost(): number {
     return this.comparisons + comparisonsPerLocalStep * this.#task.controls.system.localSteps;
@@ -192,13 +207,13 @@ export class CoveringSearch {
   }
 
   /**
-   * Expands the next state, in breadth-first order. It pauses only if that takes long, as with many different messages
-   * in flight.
+   * Expands the next state, in breadth-first order. It pauses only if that takes long, as with many
+   * different messages in flight.
    */
   *expandNext(): Pausable<void> {
     if (this.#level.length === 0) {
-      // Expand the states with the most messages first: their successors often make those of the other states
-      // redundant.
+      // Expand the states with the most messages first: their successors often make those of the
+      // other states redundant.
       this.#level = this.#nextLevel
         .reverse()
         .sort((one, other) => one.bag.length - other.bag.length);
@@ -212,8 +227,9 @@ export class CoveringSearch {
       const step = this.#take(state.step.to, move);
       if (step === undefined) continue;
       const isStill = step.to === state.step.to;
-      // Skip steps that keep the control state and give no new messages. If `#saturated` has already taken all steps
-      // that only add messages, only a step that trades one message for another can give something new.
+      // Skip steps that keep the control state and give no new messages. If `#saturated` has
+      // already taken all steps that only add messages, only a step that trades one message for
+      // another can give something new.
       if (isStill && (step.sent.length === 0 || (isSaturated && !this.#usesUp(state.bag, step))))
         continue;
       const next = this.#stateAfter(state, step);
@@ -223,8 +239,8 @@ export class CoveringSearch {
       }
       this.#add(next);
       this.current = state;
-      // A successor has the same control state and at least these messages. It is in the queue and can take all the
-      // remaining steps, so stop here.
+      // A successor has the same control state and at least these messages. It is in the queue and
+      // can take all the remaining steps, so stop here.
       if (!isSaturated && state.isCovered) break;
       if (this.#cost < pauseAt) continue;
       yield;
@@ -253,8 +269,8 @@ export class CoveringSearch {
   }
 
   /**
-   * Applies a move (a transition rule) to a control state. Undefined if the move is disabled, or only loses a message
-   * and may be skipped.
+   * Applies a move (a transition rule) to a control state. Undefined if the move is disabled, or
+   * only loses a message and may be skipped.
    */
   #take(from: Control, move: ControlMove): ControlStep | undefined {
     const { controls, obsolete } = this.#task;
@@ -281,7 +297,8 @@ export class CoveringSearch {
     const before = parent?.step.to.slots;
     const after = step.to.slots;
     const receivers = this.#receivers;
-    // A message that was already in flight can only become obsolete or be dropped if its receiver's state has changed.
+    // A message that was already in flight can only become obsolete or be dropped if its receiver's
+    // state has changed.
     const stays = (message: number, isNew: boolean) =>
       (!isNew && before![receivers[message]!] === after[receivers[message]!]) ||
       this.#stays(step.to, message);
@@ -291,7 +308,10 @@ export class CoveringSearch {
     return { step, bag, bits: bitsOfBag(bag), parent, depth, loops: noLoops, isCovered: false };
   }
 
-  /** Whether a message stays in flight in a control state: no partition drops it, and it isn't obsolete there. */
+  /**
+   * Whether a message stays in flight in a control state: no partition drops it, and it isn't
+   * obsolete there.
+   */
   #stays(control: Control, message: number): boolean {
     const { controls, obsolete } = this.#task;
     const { messageTable, processes } = controls.system.stateSlots;
@@ -310,8 +330,8 @@ export class CoveringSearch {
   }
 
   /**
-   * Marks the steps that messages dropped as obsolete would have enabled, because those steps count as exercised in the
-   * coverage report too.
+   * Marks the steps that messages dropped as obsolete would have enabled, because those steps count
+   * as exercised in the coverage report too.
    */
   #noteDropped(): void {
     const { controls } = this.#task;
@@ -324,8 +344,8 @@ export class CoveringSearch {
   }
 
   /**
-   * Stores a state, with all the messages that its loops can add, unless a stored state has the same control state and
-   * at least these messages.
+   * Stores a state, with all the messages that its loops can add, unless a stored state has the
+   * same control state and at least these messages.
    */
   #add(found: CoveringState): void {
     const control = found.step.to;
@@ -369,9 +389,9 @@ export class CoveringSearch {
   }
 
   /**
-   * Takes the steps that only add messages, until none adds any more. Each resulting state has all messages of the one
-   * before, and so replaces it. If every message leads to a new one, this never ends, so after a limit the rest is left
-   * to the normal expansion.
+   * Takes the steps that only add messages, until none adds any more. Each resulting state has all
+   * messages of the one before, and so replaces it. If every message leads to a new one, this never
+   * ends, so after a limit the rest is left to the normal expansion.
    */
   #saturated(found: CoveringState): CoveringState {
     const control = found.step.to;
@@ -397,8 +417,8 @@ export class CoveringSearch {
   }
 
   /**
-   * Whether a step would add to the messages in flight: it sends a message that stays in flight and hasn't reached its
-   * maximum of copies.
+   * Whether a step would add to the messages in flight: it sends a message that stays in flight and
+   * hasn't reached its maximum of copies.
    */
   #adds(bag: Bag, { sent, to }: ControlStep): boolean {
     for (const message of sent) {
@@ -408,16 +428,16 @@ export class CoveringSearch {
   }
 
   /**
-   * Looks for loops of at most `stepsMax` steps that end in a state and add messages. Such a loop can be repeated, so
-   * these messages get any number of copies (`many`).
+   * Looks for loops of at most `stepsMax` steps that end in a state and add messages. Such a loop
+   * can be repeated, so these messages get any number of copies (`many`).
    */
   #accelerated(state: CoveringState, stepsMax: number): CoveringState {
     if (this.#copiesMax === 1) return state;
     const { system } = this.#task.controls;
     let { bag, loops } = state;
     for (let end = state; end.parent && state.depth - end.depth < stepsMax; end = end.parent) {
-      // A loop through a partition can't pile up messages, because each pass through the loop drops those that the pass
-      // before has added.
+      // A loop through a partition can't pile up messages, because each pass through the loop drops
+      // those that the pass before has added.
       if (this.#losesAcrossPartitions && system.action(end.step.action).kind === 'partition') break;
       const start = end.parent;
       this.comparisons += 1;

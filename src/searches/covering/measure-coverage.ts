@@ -3,7 +3,10 @@ import type { PropertyResult } from '../../engine/verdict/verdict.ts';
 import { marksIn } from '../coverage-log.ts';
 import { coverageOfSearch, type SpecCoverage } from '../exercised-parts.ts';
 
-/** Measures which parts of the spec the states of a covering search exercise. The search need not be complete. */
+/**
+ * Measures which parts of the spec the states of a covering search exercise. The search need not be
+ * complete.
+ */
 export function coveringCoverage(
   run: CoveringRun,
   results: readonly PropertyResult[],

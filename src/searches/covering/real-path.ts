@@ -3,7 +3,8 @@ import type { ControlStep } from './controls.ts';
 import type { CoveringState } from './covering-search.ts';
 
 /**
- * A path that the protocol can really take, with exact numbers of messages, rebuilt from a path of the covering search.
+ * A path that the protocol can really take, with exact numbers of messages, rebuilt from a path of
+ * the covering search.
  */
 export interface RealPath {
   /** The initial state of the covering search at which the path starts. */
@@ -13,18 +14,19 @@ export interface RealPath {
 }
 
 /**
- * `realPathTo` gives up on a path longer than this, which is of no use to a reader. Nested loops can need exponentially
- * many steps.
+ * `realPathTo` gives up on a path longer than this, which is of no use to a reader. Nested loops
+ * can need exponentially many steps.
  */
 const stepsMax = 100_000;
 
 /**
- * Builds a path of the real protocol to the control state of `end`, a state of the covering search. It goes backward
- * and counts the copies that the later steps need. So it repeats each loop just often enough, and leaves out the steps
- * that only add unneeded messages.
+ * Builds a path of the real protocol to the control state of `end`, a state of the covering search.
+ * It goes backward and counts the copies that the later steps need. So it repeats each loop just
+ * often enough, and leaves out the steps that only add unneeded messages.
  *
  * @param wanted - One of the messages of `end` that must be in flight at the end.
- * @returns Undefined if the path is too long, or if it needs a message that was wrongly dropped as obsolete.
+ * @returns Undefined if the path is too long, or if it needs a message that was wrongly dropped as
+ *   obsolete.
  */
 export function realPathTo(end: CoveringState, wanted = noMessage): RealPath | undefined {
   const needed = new Map<number, number>(wanted === noMessage ? [] : [[wanted, 1]]);

@@ -1,6 +1,7 @@
 /**
- * Lets the schedule run the breadth-first search in short slices, and counts its work. `plain`, `reduced` and
- * `symmetric` are this search with different options. `plain-run.ts` states what it proves.
+ * Lets the schedule run the breadth-first search in short slices, and counts its work. `plain`,
+ * `reduced` and `symmetric` are this search with different options. `plain-run.ts` states what it
+ * proves.
  */
 import { mayGrow } from '../growth.ts';
 import { DataWork } from '../../engine/system/data-work.ts';
@@ -14,21 +15,28 @@ import { ownWorkOf, workOfSearch } from '../work.ts';
 import type { AidedOptions } from '../options.ts';
 import { PlainRun, type PlainRunOptions } from './plain-run.ts';
 
-/** The search aims at this much work between two pauses, and adapts the number of states that it expands at a time. */
+/**
+ * The search aims at this much work between two pauses, and adapts the number of states that it
+ * expands at a time.
+ */
 const sliceWork = 30_000;
 const firstSliceStates = 20;
 const sliceStatesMax = 1000;
 /**
- * If the caller has set `isOutOfTime`, the search pauses after this many states, because one state with many events can
- * take a tenth of a second.
+ * If the caller has set `isOutOfTime`, the search pauses after this many states, because one state
+ * with many events can take a tenth of a second.
  */
 const timedSliceStates = 5;
 /**
- * A search that gives up first looks for a liveness violation among its states, but only if it has done this much work.
+ * A search that gives up first looks for a liveness violation among its states, but only if it has
+ * done this much work.
  */
 const cyclesWorkMin = 15_000_000;
 
-/** The search tests its states for signs of a growing value whenever its work has risen by this factor. */
+/**
+ * The search tests its states for signs of a growing value whenever its work has risen by this
+ * factor.
+ */
 const growthTestFactor = 1.5;
 
 /** The breadth-first search, with or without reductions. */
@@ -38,22 +46,28 @@ export class ExplicitSearch implements SlicedSearch {
   localSteps = 0;
   readonly #options: AidedOptions & PlainRunOptions;
   /**
-   * For each breadth-first depth, the number of states at all smaller depths. If the search starts again, the old
-   * numbers stay until the new search reaches their depth.
+   * For each breadth-first depth, the number of states at all smaller depths. If the search starts
+   * again, the old numbers stay until the new search reaches their depth.
    */
   readonly #statesBefore: number[] = [];
   /**
-   * The breadth-first search that `run` is using, which is replaced if `run` starts again. `levels` and `findings` say
-   * how many of that search's depths and traces this class has already read.
+   * The breadth-first search that `run` is using, which is replaced if `run` starts again. `levels`
+   * and `findings` say how many of that search's depths and traces this class has already read.
    */
   #seen: Pick<PlainRun, 'system' | 'search'> & { levels: number; findings: number };
-  /** The properties for which the method `newTraces` has already returned a trace, so that none is reported twice. */
+  /**
+   * The properties for which the method `newTraces` has already returned a trace, so that none is
+   * reported twice.
+   */
   readonly #told = new Set<string>();
   #beforeRestart = { work: 0, localSteps: 0 };
   #data: DataWork;
   #slice = firstSliceStates;
   #isCutByStates = false;
-  /** The amount of work at which `facts` next tests the states for a growing value. Infinity once it has found one. */
+  /**
+   * The amount of work at which `facts` next tests the states for a growing value. Infinity once it
+   * has found one.
+   */
   #growthAt = 0;
 
   constructor(model: Model, options: AidedOptions & PlainRunOptions) {
@@ -95,7 +109,8 @@ export class ExplicitSearch implements SlicedSearch {
   }
 
   /**
-   * Saves a checkpoint. If the search has run out of memory, it has no snapshot to save, and the last checkpoint stays.
+   * Saves a checkpoint. If the search has run out of memory, it has no snapshot to save, and the
+   * last checkpoint stays.
    */
   #save(): void {
     const { checkpoint } = this.#options;
@@ -141,7 +156,10 @@ export class ExplicitSearch implements SlicedSearch {
     return traces.map(([name, trace]) => ({ name, trace, isShortest: !hasMissed }));
   }
 
-  /** Stops the search. After a long search, it first looks for a liveness violation among the states so far. */
+  /**
+   * Stops the search. After a long search, it first looks for a liveness violation among the states
+   * so far.
+   */
   giveUp(): SearchOutcome {
     if (ownWorkOf(this) >= cyclesWorkMin) this.run.findCyclesSoFar();
     return this.outcome('stopped');

@@ -1,10 +1,11 @@
 /**
- * The search `cheapest`, for a model that keeps growing. A timeout or a stimulus costs 1, other steps cost 0, and the
- * cheapest states come first. A timed model counts ticks instead of timeouts. If steps that cost 0 drive the growth,
- * and the user has set no bound, every step costs 1.
+ * The search `cheapest`, for a model that keeps growing. A timeout or a stimulus costs 1, other
+ * steps cost 0, and the cheapest states come first. A timed model counts ticks instead of timeouts.
+ * If steps that cost 0 drive the growth, and the user has set no bound, every step costs 1.
  *
- * Proves: that no run within the last completed bound on the cost violates a property. If
- * the search runs out of states, the bound has cut off nothing, and it proves the same as the plain search.
+ * Proves: that no run within the last completed bound on the cost violates a property. If the
+ * search runs out of states, the bound has cut off nothing, and it proves the same as the plain
+ * search.
  * Rests on: the plain search, and its inference of obsolete messages.
  */
 import type { Pausable } from '../../engine/explore/pausable.ts';
@@ -28,25 +29,28 @@ import type { ConfirmedGrowth, GrowthProbe } from '../growth.ts';
 import type { AidedOptions } from '../options.ts';
 
 /**
- * The search raises its bound, such as the number of timeouts in a run, one by one. Up to `boundMax`, it decides the
- * properties at each bound. Beyond that, it waits until the number of states has grown by `factor`, because deciding
- * liveness is costly.
+ * The search raises its bound, such as the number of timeouts in a run, one by one. Up to
+ * `boundMax`, it decides the properties at each bound. Beyond that, it waits until the number of
+ * states has grown by `factor`, because deciding liveness is costly.
  */
 const decided = { boundMax: 10, factor: 1.5 };
 /**
- * A bound, such as 3 timeouts in a run, may still allow infinitely many states. So once the search has spent the work
- * `workMin` on one bound, a climb gets the fraction `share` of the work to look for a value that keeps growing.
+ * A bound, such as 3 timeouts in a run, may still allow infinitely many states. So once the search
+ * has spent the work `workMin` on one bound, a climb gets the fraction `share` of the work to look
+ * for a value that keeps growing.
  */
 const doubted = { workMin: 200_000, share: 0.08 };
 /**
- * The search reports its work rounded down to a multiple of this amount. That way, the highest bound (such as 3
- * timeouts) that it gets to complete doesn't depend on where exactly it was paused for other searches.
+ * The search reports its work rounded down to a multiple of this amount. That way, the highest
+ * bound (such as 3 timeouts) that it gets to complete doesn't depend on where exactly it was paused
+ * for other searches.
  */
 const milestoneWork = 50_000;
 
 /**
- * Checks every run with at most k timeouts and stimuli, for k = 0, 1, 2 … In a timed model, it counts ticks instead of
- * timeouts. It goes on up to k = `eventsMax`, or for as long as the check lets it run.
+ * Checks every run with at most k timeouts and stimuli, for k = 0, 1, 2 … In a timed model, it
+ * counts ticks instead of timeouts. It goes on up to k = `eventsMax`, or for as long as the check
+ * lets it run.
  */
 export class CheapestSearch implements SlicedSearch {
   work = 0;
@@ -56,31 +60,36 @@ export class CheapestSearch implements SlicedSearch {
   readonly #model: Model;
   readonly #options: AidedOptions;
   readonly #rest = this.#raiseBound();
-  /** The shortened trace of each property. `#newTraces` has those that `newTraces` hasn't returned yet. */
+  /**
+   * The shortened trace of each property. `#newTraces` has those that `newTraces` hasn't returned
+   * yet.
+   */
   readonly #traces = new Map<string, Trace>();
   readonly #newTraces: EarlyTrace[] = [];
   #search!: ExplicitSearch;
   #counts!: RunBound['counts'];
   /**
-   * For coverage: the transitions of charts that the current search has taken without exceeding its bound (such as 3
-   * timeouts), and the longest delay of a timer that it has met.
+   * For coverage: the transitions of charts that the current search has taken without exceeding its
+   * bound (such as 3 timeouts), and the longest delay of a timer that it has met.
    */
   #within!: Reached;
   #completed: CompletedBound | undefined;
-  /** The outcome at the current bound. Undefined while the search is on its way to the next bound. */
+  /**
+   * The outcome at the current bound. Undefined while the search is on its way to the next bound.
+   */
   #outcome: SearchOutcome | undefined;
   #isShortening = false;
   /** Whether the shortening of a trace has paused in the middle of replaying it. */
   #isInRun = false;
   /**
-   * A value in the states, such as a counter, that keeps growing even in runs within the user's bound `eventsMax`. The
-   * search can then never cover all those runs.
+   * A value in the states, such as a counter, that keeps growing even in runs within the user's
+   * bound `eventsMax`. The search can then never cover all those runs.
    */
   #growth: ConfirmedGrowth | undefined;
 
   /**
-   * @param mayOffer - Whether the check may offer the user a bound that this search has chosen. That is
-   *   allowed if no better result is expected.
+   * @param mayOffer - Whether the check may offer the user a bound that this search has chosen.
+   *   That is allowed if no better result is expected.
    */
   constructor(model: Model, options: AidedOptions, mayOffer = () => false) {
     this.#mayOffer = mayOffer;
@@ -119,16 +128,18 @@ export class CheapestSearch implements SlicedSearch {
     this.#within = new Reached(this.#model);
     this.#search = new ExplicitSearch(this.#model, {
       ...this.#options,
-      // This search finds out by itself which messages are obsolete, and ignores what other searches have learned. So a
-      // bound such as 3 timeouts gives the same number of states, whether the user or Faultline has chosen it.
+      // This search finds out by itself which messages are obsolete, and ignores what other
+      // searches have learned. So a bound such as 3 timeouts gives the same number of states,
+      // whether the user or Faultline has chosen it.
       inference: infers ? newInference(processes.length) : undefined,
       order: { counts, isEnough: (max, states) => this.#isEnough(max, states) },
     });
   }
 
   /**
-   * Whether the search should pause at the bound `max`, such as 3 timeouts in a run, to decide the properties. After a
-   * restart, it doesn't pause again at the bounds that it has already completed.
+   * Whether the search should pause at the bound `max`, such as 3 timeouts in a run, to decide the
+   * properties. After a restart, it doesn't pause again at the bounds that it has already
+   * completed.
    */
   #isEnough(max: number, states: number): boolean {
     const last = this.#completed?.bound ?? { max: -1, states: 0 };
@@ -168,8 +179,8 @@ export class CheapestSearch implements SlicedSearch {
   }
 
   /**
-   * Runs the search until its bound is complete. If a value keeps growing within the bound, it returns that value
-   * early.
+   * Runs the search until its bound is complete. If a value keeps growing within the bound, it
+   * returns that value early.
    */
   *#completeBound(): Pausable<ConfirmedGrowth | undefined> {
     const search = this.#search;
@@ -196,8 +207,9 @@ export class CheapestSearch implements SlicedSearch {
       ) {
         climb.advance(workOf.slice);
         this.work += workOf.slice;
-        // If the user has set no `eventsMax`, stop as soon as some value is confirmed to keep growing. Whether that
-        // value has a maximum is left to the separate climb that the check runs.
+        // If the user has set no `eventsMax`, stop as soon as some value is confirmed to keep
+        // growing. Whether that value has a maximum is left to the separate climb that the check
+        // runs.
         if (climb.growth !== undefined && this.#options.eventsMax === undefined) break;
         yield;
       }
@@ -207,15 +219,16 @@ export class CheapestSearch implements SlicedSearch {
   }
 
   #complete(outcome: SearchOutcome, bound: RunBound): void {
-    // Record the cached steps as reached within the bound. Leave out the kinds that count toward the bound, such as
-    // timeouts, because the cache also has such steps that would exceed it.
+    // Record the cached steps as reached within the bound. Leave out the kinds that count toward
+    // the bound, such as timeouts, because the cache also has such steps that would exceed it.
     this.#within.addSteps(this.tables, (kind) => !countsToward(bound.counts, kind));
     this.work +=
       outcome.properties.filter(({ cutOff }) => cutOff).length *
       bound.states *
       workOf.livenessState;
-    // For a property that is still `unknown`, an extra search has looked for its goal beyond the bound and has given up
-    // after `goalStatesMax` states. Add that to the work, because it happens again at every bound.
+    // For a property that is still `unknown`, an extra search has looked for its goal beyond the
+    // bound and has given up after `goalStatesMax` states. Add that to the work, because it happens
+    // again at every bound.
     const unreached = outcome.properties.filter(
       ({ name, verdict }) =>
         verdict === 'unknown' && hasTrait(this.#model.properties[name], 'needsGoalSearch'),
@@ -232,8 +245,9 @@ export class CheapestSearch implements SlicedSearch {
   }
 
   /**
-   * Removes needless steps from a trace: the search only minimizes the steps that count toward its bound, such as
-   * timeouts. If the model uses aging, the trace is shortened later instead, when it gets real clock times.
+   * Removes needless steps from a trace: the search only minimizes the steps that count toward its
+   * bound, such as timeouts. If the model uses aging, the trace is shortened later instead, when it
+   * gets real clock times.
    */
   *#shorten(name: string, found: Trace): Pausable<void> {
     if (this.#traces.has(name)) return;
@@ -245,9 +259,9 @@ export class CheapestSearch implements SlicedSearch {
     try {
       if (!isFinal) trace = yield* shortenInSlices(found, name);
     } catch (error) {
-      // If the trace can't be replayed for shortening (`FL503`), keep it as found. It is still valid: its cycle may
-      // only return to its first state if equal data counts as the same, as it does in the search but not in
-      // shortening.
+      // If the trace can't be replayed for shortening (`FL503`), keep it as found. It is still
+      // valid: its cycle may only return to its first state if equal data counts as the same, as it
+      // does in the search but not in shortening.
       if (!(error instanceof FaultlineError) || error.code !== 'FL503') throw error;
     }
     this.#isShortening = false;
@@ -294,8 +308,8 @@ export class CheapestSearch implements SlicedSearch {
   }
 
   /**
-   * The outcome of the search. If the search was cut short, no property passes, but the outcome names the highest
-   * completed bound.
+   * The outcome of the search. If the search was cut short, no property passes, but the outcome
+   * names the highest completed bound.
    */
   outcome(ending?: SearchOutcome['ending']): SearchOutcome | undefined {
     const isChosen = this.#options.eventsMax === undefined;

@@ -1,6 +1,6 @@
 /**
- * Spreads the plain search over several threads (`--workers`). The states get the same numbers as with one thread, so
- * counts and traces don't change.
+ * Spreads the plain search over several threads (`--workers`). The states get the same numbers as
+ * with one thread, so counts and traces don't change.
  */
 import { roundScript } from '../../base/embedded-scripts.ts';
 import { kernelCode } from '../../engine/explore/kernel/code.ts';
@@ -31,8 +31,8 @@ import {
 } from '../../engine/explore/workers.ts';
 
 /**
- * The default sizes of a round, in which the threads expand one stretch of the queue. They are tuned for searches that
- * take seconds.
+ * The default sizes of a round, in which the threads expand one stretch of the queue. They are
+ * tuned for searches that take seconds.
  */
 const defaultShape: RoundShape = {
   chunkStates: 16_384,
@@ -43,8 +43,8 @@ const defaultShape: RoundShape = {
 };
 
 /**
- * Lets a breadth-first search use several threads of Node, even more than there are cores. Usually, `workers: 2` is
- * enough.
+ * Lets a breadth-first search use several threads of Node, even more than there are cores. Usually,
+ * `workers: 2` is enough.
  *
  * @param Worker - The class from `node:worker_threads`.
  * @param count - The number of threads, including the one that searches: 1 or more.
@@ -60,7 +60,8 @@ export function searchWorkers(Worker: NodeWorker, count: number): Workers {
     open: (system, store, workers) => new ParallelRounds(system, store, workers),
     start: () => {
       const worker = new Worker(withKernel(roundScript()), { eval: true, execArgv: [], env: {} });
-      // A thread that is still running must not keep the process alive, and one that fails must not end it.
+      // A thread that is still running must not keep the process alive, and one that fails must not
+      // end it.
       worker.unref();
       worker.on('error', () => undefined);
       return worker;
@@ -74,8 +75,8 @@ type NodeWorker = new (
 ) => WorkerThread & { unref: () => void; on: (event: 'error', listener: () => void) => unknown };
 
 /**
- * Prepends the compiled WebAssembly kernel to the source of a worker thread. Without it, the thread is so slow that the
- * others mostly wait for it.
+ * Prepends the compiled WebAssembly kernel to the source of a worker thread. Without it, the thread
+ * is so slow that the others mostly wait for it.
  */
 function withKernel(program: string): string {
   const integers = kernelCode === undefined ? 0 : `[${kernelCode.join()}]`;
@@ -83,24 +84,25 @@ function withKernel(program: string): string {
 }
 
 /**
- * The log in which a thread records the new states of one chunk of the queue has room for this many per expanded state.
- * In the first chunk of a breadth-first level, almost every successor is new.
+ * The log in which a thread records the new states of one chunk of the queue has room for this many
+ * per expanded state. In the first chunk of a breadth-first level, almost every successor is new.
  */
 const notesPerState = 16;
 /**
- * A thread records the new states that it finds from one chunk of the queue in a log. The log has room for this many
- * extra entries, because successors are inserted in batches, and a whole batch must fit.
+ * A thread records the new states that it finds from one chunk of the queue in a log. The log has
+ * room for this many extra entries, because successors are inserted in batches, and a whole batch
+ * must fit.
  */
 const notesMore = 2 ** 14;
 /**
- * An upper bound on the number of new states in one round. It lets the index of a new state and that of its parent be
- * packed into one number.
+ * An upper bound on the number of new states in one round. It lets the index of a new state and
+ * that of its parent be packed into one number.
  */
 const arrivalsLimit = 2 ** 22;
 
 /**
- * The memory for the private buffers of a thread, in integers: `partLength`, plus `partLengthPerWord` for each word of
- * a state.
+ * The memory for the private buffers of a thread, in integers: `partLength`, plus
+ * `partLengthPerWord` for each word of a state.
  */
 const partLength = 2 ** 20;
 const partLengthPerWord = 2 ** 17;
@@ -108,12 +110,14 @@ const partLengthPerWord = 2 ** 17;
 /**
  * Expands the states of a level with several threads, in rounds.
  *
- * Each thread takes chunks of the queue, expands them and inserts the new states into the shared hash table. A new
- * state keeps its first parent in the order of the queue. So once all are expanded, the new states get the same numbers
- * as in a search by one thread. A worker leaves a state to the main thread if a table entry is missing, a deadlock is
- * possible, or a property may be violated.
+ * Each thread takes chunks of the queue, expands them and inserts the new states into the shared
+ * hash table. A new state keeps its first parent in the order of the queue. So once all are
+ * expanded, the new states get the same numbers as in a search by one thread. A worker leaves a
+ * state to the main thread if a table entry is missing, a deadlock is possible, or a property may
+ * be violated.
  *
- * A round that finds something, or runs out of room, is discarded. The main thread then expands those states alone.
+ * A round that finds something, or runs out of room, is discarded. The main thread then expands
+ * those states alone.
  *
  * Cost: 28 bytes for each new state of a round, and one more write to the table.
  */
@@ -179,8 +183,8 @@ class ParallelRounds implements Rounds {
   }
 
   /**
-   * Allocates memory for the private buffers of a thread. Undefined if the thread already has enough. Unused memory
-   * costs nothing.
+   * Allocates memory for the private buffers of a thread. Undefined if the thread already has
+   * enough. Unused memory costs nothing.
    */
   #newPart(thread: number): MemoryPart | undefined {
     const length = partLength + partLengthPerWord * this.#store.layout.wordCount;
@@ -200,8 +204,8 @@ class ParallelRounds implements Rounds {
   }
 
   /**
-   * Resets the shared counters for a new round, and builds the message that tells the threads what has changed since
-   * the last one.
+   * Resets the shared counters for a new round, and builds the message that tells the threads what
+   * has changed since the last one.
    */
   #prepare(first: number, end: number, tests: SharedTests): RoundMessage {
     const store = this.#store;
@@ -269,8 +273,8 @@ class ParallelRounds implements Rounds {
   }
 
   /**
-   * Waits until no other thread is working. Returns false if a thread has failed or timed out, probably for lack of
-   * memory.
+   * Waits until no other thread is working. Returns false if a thread has failed or timed out,
+   * probably for lack of memory.
    */
   #wait(): boolean {
     const { busy, failed } = this.#buffers!.counters;
@@ -278,7 +282,8 @@ class ParallelRounds implements Rounds {
       const count = Atomics.load(busy, 0);
       if (count === 0) return failed[0] === 0;
       if (Atomics.wait(busy, 0, count, this.#shape.waitMaxMs) === 'timed-out') {
-        // Another thread hasn't finished in time, so end all workers. The main thread can do all the work alone.
+        // Another thread hasn't finished in time, so end all workers. The main thread can do all
+        // the work alone.
         this.close();
         return false;
       }
@@ -286,8 +291,9 @@ class ParallelRounds implements Rounds {
   }
 
   /**
-   * In the main thread, expands the states that the workers have skipped, and checks the new states that may violate a
-   * property. It follows the order of the queue, so nothing is computed after a finding that could end the search.
+   * In the main thread, expands the states that the workers have skipped, and checks the new states
+   * that may violate a property. It follows the order of the queue, so nothing is computed after a
+   * finding that could end the search.
    */
   #expandLeft({ first, end, chunkStates }: Round, own: OwnPart): boolean {
     const { left, leftLog, chunks, counters, arrivals, arrivalLength: size } = this.#buffers!;

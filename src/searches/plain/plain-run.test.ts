@@ -38,7 +38,8 @@ describe('The plain search', () => {
     expect(outcomeOf({ ...modelOf(protocol), properties: {} })).toMatchObject({
       ending: 'complete',
       distinctStates: 3 * 3,
-      // The initial state, and the 3 transitions of each walker in each of the other walker's 3 states.
+      // The initial state, and the 3 transitions of each walker in each of the other walker's 3
+      // states.
       generatedStates: 1 + 2 * 3 * 3,
       // The initial state, and one step of each walker.
       depth: 3,

@@ -1,12 +1,15 @@
 /**
  * The plain search: breadth-first over single states, each stored exactly.
  *
- * Proves: if it ends as `complete`, it has visited every state that is reachable within the constraint, the horizon and
- * the bounds that the options set. Its counterexamples to safety are shortest ones, except with a bound on events, or
- * for a deadlock after it has dropped obsolete messages.
- * Rests on: the compiled system having the steps of the charts, and on each reduction that the options turn on.
+ * Proves: if it ends as `complete`, it has visited every state that is reachable within the
+ * constraint, the horizon and the bounds that the options set. Its counterexamples to safety are
+ * shortest ones, except with a bound on events, or for a deadlock after it has dropped obsolete
+ * messages.
+ * Rests on: the compiled system having the steps of the charts, and on each reduction that the
+ * options turn on.
  *
- * The loop itself is `engine/explore/breadth-first.ts`, because the engine also needs it for goals and refinement.
+ * The loop itself is `engine/explore/breadth-first.ts`, because the engine also needs it for goals
+ * and refinement.
  */
 import type { AidedOptions, AsyncCheckOptions, SearchAids } from '../options.ts';
 import type { Inference } from '../../engine/system/live-messages.ts';
@@ -24,12 +27,15 @@ import { judges } from '../../engine/refinement.ts';
 import { largestParts } from '../value-counts.ts';
 
 /**
- * The search first tests for unbounded messages at this many states. A small protocol has shown most of its bugs and
- * witnesses by then, and needn't pay for the test.
+ * The search first tests for unbounded messages at this many states. A small protocol has shown
+ * most of its bugs and witnesses by then, and needn't pay for the test.
  */
 const firstProbeStates = 3000;
 
-/** The additional options that other searches, such as `bounded` and `cheapest`, pass to a {@link PlainRun}. */
+/**
+ * The additional options that other searches, such as `bounded` and `cheapest`, pass to a
+ * {@link PlainRun}.
+ */
 export interface PlainRunOptions
   extends
     Pick<AsyncCheckOptions, 'symbolic' | 'isPauseDue'>,
@@ -37,21 +43,29 @@ export interface PlainRunOptions
   /** @internal */
   readonly mutant?: AsyncCheckOptions['mutant'];
   /**
-   * If present, the search infers which messages are obsolete and drops them, and keeps what it learns here. @internal
+   * If present, the search infers which messages are obsolete and drops them, and keeps what it
+   * learns here. @internal
    */
   readonly inference?: Inference | undefined;
 }
 
-/** The plain search of one model. It advances in slices, and connects the engine's search with its reductions. */
+/**
+ * The plain search of one model. It advances in slices, and connects the engine's search with its
+ * reductions.
+ */
 export class PlainRun extends SearchRun implements StoredRun {
   readonly #aids: SearchAids;
   #isEndless = false;
-  /** The number of states at which the search next tests whether the messages in flight are unbounded. */
+  /**
+   * The number of states at which the search next tests whether the messages in flight are
+   * unbounded.
+   */
   #probeAt = firstProbeStates;
 
   /**
-   * @throws FaultlineError `FL303` or `FL305` for an invalid liveness property, `FL403` for a checkpoint of a search
-   * that can't save one, `FL404` for processes that are not interchangeable, `FL406` for a checkpoint of another model.
+   * @throws FaultlineError `FL303` or `FL305` for an invalid liveness property, `FL403` for a
+   *   checkpoint of a search that can't save one, `FL404` for processes that are not
+   *   interchangeable, `FL406` for a checkpoint of another model.
    */
   constructor(model: Model, options: Omit<AidedOptions, 'only' | 'timeMax'> & PlainRunOptions) {
     requireCompatible(modesIn({ ...options, symbolic: false }), model.protocol);
@@ -64,8 +78,9 @@ export class PlainRun extends SearchRun implements StoredRun {
       search: options.search === 'auto' ? undefined : options.search,
       workers: typeof options.workers === 'object' ? options.workers : undefined,
       statesMax: options.statesMax ?? options.aids.defaultStatesMax(model),
-      // If the caller has set a time limit (`isOutOfTime`), the search may pause after a single state. Some steps of a
-      // machine take milliseconds, so expanding many states at once could overrun the limit.
+      // If the caller has set a time limit (`isOutOfTime`), the search may pause after a single
+      // state. Some steps of a machine take milliseconds, so expanding many states at once could
+      // overrun the limit.
       batchMin: 'isOutOfTime' in options ? 1 : undefined,
     };
     const obsolete = new ObsoleteReduction(
@@ -78,8 +93,9 @@ export class PlainRun extends SearchRun implements StoredRun {
   }
 
   /**
-   * Whether the search may test if the number of messages in flight can grow without limit. The test needs to know from
-   * which state each state was reached, and is pointless once the search has finished.
+   * Whether the search may test if the number of messages in flight can grow without limit. The
+   * test needs to know from which state each state was reached, and is pointless once the search
+   * has finished.
    */
   get #mayProbe(): boolean {
     const { ending, store } = this.search;
@@ -87,10 +103,11 @@ export class PlainRun extends SearchRun implements StoredRun {
   }
 
   /**
-   * Whether the messages in flight are proved to be unbounded, so that the search can never visit all states.
+   * Whether the messages in flight are proved to be unbounded, so that the search can never visit
+   * all states.
    *
-   * @param isLast - Tests now, because the search won't go on. By default, it only tests once the number of states has
-   *   doubled.
+   * @param isLast - Tests now, because the search won't go on. By default, it only tests once the
+   *   number of states has doubled.
    * @hidden
    */
   isEndless(isLast = false): boolean {
@@ -112,8 +129,9 @@ export class PlainRun extends SearchRun implements StoredRun {
     const found = this.found();
     const { system, search, model, canonicalForm } = this;
     const isCutShort = !found.isExplored && found.ending !== 'stopped';
-    // If a search is cut short, its outcome names the parts of the state that have the most distinct values. Skip that
-    // if memory has run out, because counting the values takes more memory.
+    // If a search is cut short, its outcome names the parts of the state that have the most
+    // distinct values. Skip that if memory has run out, because counting the values takes more
+    // memory.
     const hasLargest =
       isCutShort && found.ending !== 'bytesMax' && model.protocol.machine === undefined;
     return {
@@ -127,15 +145,15 @@ export class PlainRun extends SearchRun implements StoredRun {
   }
 
   /**
-   * Measures which parts of the spec a search has exercised. That search is passed in, because `this.search` may have
-   * been replaced by then: a check that raises its bound can start again.
+   * Measures which parts of the spec a search has exercised. That search is passed in, because
+   * `this.search` may have been replaced by then: a check that raises its bound can start again.
    */
   #coverage(
     { properties: results, isExplored }: SearchResult,
     { system, search, canonicalForm }: Pick<SearchRun, 'system' | 'search' | 'canonicalForm'>,
   ): SpecCoverage {
-    // Coverage is incomplete if an obsolete message would take some transition, since the search has dropped such
-    // messages.
+    // Coverage is incomplete if an obsolete message would take some transition, since the search
+    // has dropped such messages.
     const isWhole = system.stateSlots.obsolete?.isAnyTaken !== true;
     const isCut = search.isBounded || system.stateSlots.inboxes.hasCapped;
     const complete = isWhole && isExplored && !isCut;
@@ -152,8 +170,8 @@ export class PlainRun extends SearchRun implements StoredRun {
 }
 
 /**
- * The functions that the engine's search can't import itself: those that check refinement, and the symmetry reduction
- * if `symmetry` is on.
+ * The functions that the engine's search can't import itself: those that check refinement, and the
+ * symmetry reduction if `symmetry` is on.
  */
 export function featuresFor({ symmetry, aids }: Pick<AidedOptions, 'symmetry' | 'aids'>) {
   return { ...judges, canonicalForm: symmetry === true ? aids.reduceBySymmetry() : undefined };

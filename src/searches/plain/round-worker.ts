@@ -13,13 +13,16 @@ import {
 } from './round.ts';
 import { longer, Successors } from '../../engine/explore/transition-system.ts';
 
-/** A thread collects at least this many successors before it inserts them into the shared hash table. */
+/**
+ * A thread collects at least this many successors before it inserts them into the shared hash
+ * table.
+ */
 const successorsMin = 2048;
 /** A thread reserves room for this many new states at a time in the shared list `arrivals`. */
 const arrivalsPerBlock = 256;
 /**
- * A thread that waits to number its new states checks for failures at this interval. After `turnWaitsMax` checks, a
- * minute, it assumes that another thread has died.
+ * A thread that waits to number its new states checks for failures at this interval. After
+ * `turnWaitsMax` checks, a minute, it assumes that another thread has died.
  */
 const turnWaitMs = 100;
 const turnWaitsMax = 600;
@@ -27,7 +30,8 @@ const turnWaitsMax = 600;
 /**
  * Creates the object that expands states in one thread of a parallel search.
  *
- * @param memory - The memory of the search. Only the main thread passes it; the others get theirs in a message.
+ * @param memory - The memory of the search. Only the main thread passes it; the others get theirs
+ *   in a message.
  */
 export function roundWorker(memory?: KernelMemory): RoundWorker {
   return new Thread(memory);
@@ -39,8 +43,9 @@ class OwnBuffers {
   readonly sink: Successors;
   readonly recent: RecentStates;
   /**
-   * Where this thread records new states: the addresses of the shared array of new states and of a log, and the next
-   * free position in each. The WebAssembly function `arrive` reads all four, and advances the positions.
+   * Where this thread records new states: the addresses of the shared array of new states and of a
+   * log, and the next free position in each. The WebAssembly function `arrive` reads all four, and
+   * advances the positions.
    */
   readonly part: Int32Array;
 
@@ -116,8 +121,8 @@ class Thread implements RoundWorker {
   };
 
   /**
-   * Reserves `count` state numbers for the new states of a chunk, once all earlier chunks have theirs. Returns the
-   * first number, or undefined if a thread has failed.
+   * Reserves `count` state numbers for the new states of a chunk, once all earlier chunks have
+   * theirs. Returns the first number, or undefined if a thread has failed.
    */
   #takeIndices(chunk: number, count: number): number | undefined {
     const { counted, nextIndex, failed } = this.#buffers!.counters;
@@ -143,8 +148,8 @@ class Thread implements RoundWorker {
   }
 
   /**
-   * Calls `work` if the round is still in the given phase, and counts this thread as busy meanwhile. Returns whether it
-   * has called `work`.
+   * Calls `work` if the round is still in the given phase, and counts this thread as busy
+   * meanwhile. Returns whether it has called `work`.
    */
   #workIn(phase: number, work: () => void): boolean {
     const { counters } = this.#buffers!;
@@ -196,7 +201,8 @@ class Thread implements RoundWorker {
     let noted = start;
     while (state < chunkEnd) {
       sink.clear();
-      // Reserve enough room, because a state whose successors don't fit would be left to the main thread.
+      // Reserve enough room, because a state whose successors don't fit would be left to the main
+      // thread.
       sink.reserve(2 * successorsMin, this.#buffers!.wordCount);
       while (state < chunkEnd && sink.count < successorsMin) state = this.#expand(state, chunkEnd);
       noted = this.#insert(sink, start + notesPerChunk);
@@ -206,8 +212,9 @@ class Thread implements RoundWorker {
   }
 
   /**
-   * Computes the successors of one or more stored states, from the index `state` on, into this thread's buffer. If it
-   * can't expand `state`, it leaves that state to the main thread. Returns the index of the next state to expand.
+   * Computes the successors of one or more stored states, from the index `state` on, into this
+   * thread's buffer. If it can't expand `state`, it leaves that state to the main thread. Returns
+   * the index of the next state to expand.
    */
   #expand(state: number, end: number): number {
     const { sink, recent } = this.#own!;
@@ -232,8 +239,8 @@ class Thread implements RoundWorker {
   }
 
   /**
-   * Removes the successors that violate the spec's `constraint` from this thread's buffer, from the index `first` on.
-   * Returns false if the constraint's value isn't known yet for one of them.
+   * Removes the successors that violate the spec's `constraint` from this thread's buffer, from the
+   * index `first` on. Returns false if the constraint's value isn't known yet for one of them.
    */
   #removeOutside(first: number): boolean {
     const { sink, memory } = this.#own!;
@@ -246,7 +253,8 @@ class Thread implements RoundWorker {
   }
 
   /**
-   * Makes the WebAssembly kernel record this thread's new states in `log`, starting at the entry with the index `note`.
+   * Makes the WebAssembly kernel record this thread's new states in `log`, starting at the entry
+   * with the index `note`.
    */
   #beginLog(log: Int32Array, note: number): void {
     const { memory, part } = this.#own!;
@@ -255,7 +263,8 @@ class Thread implements RoundWorker {
   }
 
   /**
-   * Inserts a batch of successors into the shared hash table, and records the new ones that may violate a property.
+   * Inserts a batch of successors into the shared hash table, and records the new ones that may
+   * violate a property.
    *
    * @param notesMax - The number of entries that fit into the log.
    * @returns The number of entries in the log afterwards.
@@ -279,8 +288,8 @@ class Thread implements RoundWorker {
   }
 
   /**
-   * Records which of the new states from `first` up to `end` may violate a property, so that the main thread checks
-   * them.
+   * Records which of the new states from `first` up to `end` may violate a property, so that the
+   * main thread checks them.
    */
   #doubt(first: number, end: number): void {
     const { memory } = this.#own!;
@@ -296,8 +305,8 @@ class Thread implements RoundWorker {
   }
 
   /**
-   * The index in `arrivals` for the next new state. Reserves another block if needed. The result equals `#arrivalsEnd`
-   * if no room is left.
+   * The index in `arrivals` for the next new state. Reserves another block if needed. The result
+   * equals `#arrivalsEnd` if no room is left.
    */
   #nextArrival(): number {
     const { part } = this.#own!;

@@ -1,12 +1,14 @@
 /**
- * The symbolic search: stores sets of states as decision diagrams, and applies each *move* to a whole set at once. A
- * move is a transition rule, such as "participant 1, while waiting, receives `prepare` and sends its vote". See
- * `docs/how-it-works/6-symbolic.md`.
+ * The symbolic search: stores sets of states as decision diagrams, and applies each *move* to a
+ * whole set at once. A move is a transition rule, such as "participant 1, while waiting, receives
+ * `prepare` and sends its vote". See `docs/how-it-works/6-symbolic.md`.
  *
- * Proves: the same as the plain search, for all properties, once it has found every reachable state within the
- * constraint and the horizon. It doesn't run while stored times age, and can't end if there are infinitely many states.
- * Rests on: the moves of the compiled system, which it shares with the plain search, and on a property's result
- * depending only on the values that it reads from the view. Each counterexample is replayed without diagrams.
+ * Proves: the same as the plain search, for all properties, once it has found every reachable state
+ * within the constraint and the horizon. It doesn't run while stored times age, and can't end if
+ * there are infinitely many states.
+ * Rests on: the moves of the compiled system, which it shares with the plain search, and on a
+ * property's result depending only on the values that it reads from the view. Each counterexample
+ * is replayed without diagrams.
  */
 import { growthUntil } from '../growth.ts';
 import { symbolicCoverage } from './coverage.ts';
@@ -27,8 +29,8 @@ import type { AidedOptions, SearchAids } from '../options.ts';
 import { PlainRun } from '../plain/plain-run.ts';
 
 /**
- * The work of one lookup in the cache of the decision diagrams, and of computing one move (a transition rule). See
- * `workOf` for the unit.
+ * The work of one lookup in the cache of the decision diagrams, and of computing one move (a
+ * transition rule). See `workOf` for the unit.
  */
 const workPer = { lookup: 0.2, move: 30 };
 
@@ -41,12 +43,15 @@ export class SymbolicSearch implements SlicedSearch {
   readonly #aids: SearchAids;
   #counted = 0;
   /**
-   * The progress as of the last slice. It is cached because it is costly, and the scheduler asks for it during the
-   * turns of other searches.
+   * The progress as of the last slice. It is cached because it is costly, and the scheduler asks
+   * for it during the turns of other searches.
    */
   #progress: CheckProgress | undefined;
 
-  /** @param known - Lists the traces that other searches have found, so that this search needn't look for them. */
+  /**
+   * @param known - Lists the traces that other searches have found, so that this search needn't
+   *   look for them.
+   */
   constructor(
     model: Model,
     options: AidedOptions,
@@ -119,8 +124,8 @@ export class SymbolicSearch implements SlicedSearch {
 }
 
 /**
- * The limits on states and local steps of the plain search in `withEarlyCycles`. They keep it below about half a
- * second.
+ * The limits on states and local steps of the plain search in `withEarlyCycles`. They keep it below
+ * about half a second.
  */
 const statesMax = 10_000;
 const localStepsMax = 1500;
@@ -129,8 +134,8 @@ const localStepsMax = 1500;
 const statesPerAdvance = 50;
 
 /**
- * Adds violations of liveness to the result of a search that was cut short, by running a small plain search. The
- * symbolic search only looks for cycles once it has all states.
+ * Adds violations of liveness to the result of a search that was cut short, by running a small
+ * plain search. The symbolic search only looks for cycles once it has all states.
  */
 function withEarlyCycles(found: SearchResult, aids: SearchAids): SearchResult {
   const { model, ending, properties } = found;

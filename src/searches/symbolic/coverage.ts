@@ -31,9 +31,9 @@ export function symbolicCoverage(
 }
 
 /**
- * Marks the parts of the spec that the search's moves (transition rules) exercise. A move is certainly taken if none of
- * its updates to other variables has ever disabled it. For any other move, the reached states are searched for one that
- * enables it.
+ * Marks the parts of the spec that the search's moves (transition rules) exercise. A move is
+ * certainly taken if none of its updates to other variables has ever disabled it. For any other
+ * move, the reached states are searched for one that enables it.
  */
 function markMoves({ manager, reached, steps }: StateSpace, log: CoverageLog): void {
   const { encoding, relations } = manager;

@@ -4,14 +4,15 @@ import type { Encoding } from './encoding.ts';
 import { Relations } from './relation.ts';
 
 /**
- * Work is counted in cache lookups. Computing the new value of a diagram variable, such as an inbox with one more
- * message, counts as `lookups`, plus one for every `bytesPerLookup` bytes of new inboxes.
+ * Work is counted in cache lookups. Computing the new value of a diagram variable, such as an inbox
+ * with one more message, counts as `lookups`, plus one for every `bytesPerLookup` bytes of new
+ * inboxes.
  */
 const resultCost = { lookups: 2, bytesPerLookup: 10 };
 
 /**
- * Holds the decision diagrams and their operations for one choice of variables. Sets from different managers can't be
- * combined.
+ * Holds the decision diagrams and their operations for one choice of variables. Sets from different
+ * managers can't be combined.
  */
 export class DiagramManager {
   readonly encoding: Encoding;
@@ -26,8 +27,8 @@ export class DiagramManager {
     this.lookupsPerSlice = lookupsPerSlice;
     this.encoding = encoding;
     this.diagrams = new Diagrams(limits);
-    // The search pauses after a number of cache lookups, so computing the new value of a variable has to count as
-    // lookups, too.
+    // The search pauses after a number of cache lookups, so computing the new value of a variable
+    // has to count as lookups, too.
     const { sizes } = encoding.slots.inboxes;
     let counted = sizes.bytes;
     encoding.costs.onResult = () => {
@@ -45,7 +46,10 @@ export class DiagramManager {
     this.#key = this.diagrams.newKeys();
   }
 
-  /** The states of a set with all channels emptied. This diagram is much smaller, and enough for most properties. */
+  /**
+   * The states of a set with all channels emptied. This diagram is much smaller, and enough for
+   * most properties.
+   */
   withoutMessages(set: number, level = 0): number {
     const { diagrams } = this;
     if (set === none || set === unit) return set;

@@ -3,8 +3,8 @@ import { longer } from '../../engine/explore/transition-system.ts';
 /** The node of a decision diagram that stands for the empty set. */
 export const none = 0;
 /**
- * The terminal node of a decision diagram, at which all paths end. As a set, it has one member: the empty list of
- * values, since no variable is left.
+ * The terminal node of a decision diagram, at which all paths end. As a set, it has one member: the
+ * empty list of values, since no variable is left.
  */
 export const unit = 1;
 
@@ -18,12 +18,16 @@ export interface DiagramLimits {
   readonly cachedMax?: number | undefined;
   /** Garbage is never collected while the diagrams have fewer edges than about this number. */
   readonly edgesMin?: number | undefined;
-  /** Garbage is collected when the number of edges has grown by this factor since the last collection. */
+  /**
+   * Garbage is collected when the number of edges has grown by this factor since the last
+   * collection.
+   */
   readonly growth?: number | undefined;
 }
 
 /**
- * The keys under which the operations of this file cache their results. Other operations get their keys from `newKeys`.
+ * The keys under which the operations of this file cache their results. Other operations get their
+ * keys from `newKeys`.
  */
 const unionKey = 1;
 const minusKey = 2;
@@ -31,60 +35,87 @@ const intersectionKey = 3;
 const valuesKey = 4;
 const firstFreeKey = 5;
 
-/** A sentinel that is greater than the value of any edge. It stands in once a node's edges are used up. */
+/**
+ * A sentinel that is greater than the value of any edge. It stands in once a node's edges are used
+ * up.
+ */
 const noValue = 0x3fff_ffff;
 
-/** Work is counted in cache lookups. Making a node counts as this many lookups for every 128 of its edges. */
+/**
+ * Work is counted in cache lookups. Making a node counts as this many lookups for every 128 of its
+ * edges.
+ */
 const lookupsPerWideNode = 64;
 
-/** The array of edges grows by this factor when it is full. It is the largest array, so doubling would waste memory. */
+/**
+ * The array of edges grows by this factor when it is full. It is the largest array, so doubling
+ * would waste memory.
+ */
 const edgesGrowth = 1.5;
 
-/** The bytes of a diagram node without its edges: four integers, and the size of the set that it stands for. */
+/**
+ * The bytes of a diagram node without its edges: four integers, and the size of the set that it
+ * stands for.
+ */
 const nodeBytes = 24;
 
 /**
  * Sets of integer tuples as multi-valued decision diagrams.
  *
- * A set is a node. A node has an edge for each first value of its tuples, which leads to the set of their remaining
- * values. Equal sets are the same node, so sets share their common parts, and `===` compares them. The nodes for one
- * position of the tuples form a *level*. Level 0, for the first position, is at the top.
+ * A set is a node. A node has an edge for each first value of its tuples, which leads to the set of
+ * their remaining values. Equal sets are the same node, so sets share their common parts, and `===`
+ * compares them. The nodes for one position of the tuples form a *level*. Level 0, for the first
+ * position, is at the top.
  *
- * Cost: an operation takes at most one step for each pair of nodes, however many tuples the sets have.
+ * Cost: an operation takes at most one step for each pair of nodes, however many tuples the sets
+ * have.
  * Source: Kam, Villa, Brayton & Sangiovanni-Vincentelli, "Multi-valued Decision Diagrams", 1998.
  */
 export class Diagrams {
   /**
-   * The edges of all nodes, each a value and a child, sorted by value. The array is replaced when it grows, but a
-   * reference to the old array stays valid for the nodes in it until garbage is collected.
+   * The edges of all nodes, each a value and a child, sorted by value. The array is replaced when
+   * it grows, but a reference to the old array stays valid for the nodes in it until garbage is
+   * collected.
    */
   edges = new Int32Array(1024);
-  /** How often garbage has been collected. A change tells a caller that the nodes which it remembers may be invalid. */
+  /**
+   * How often garbage has been collected. A change tells a caller that the nodes which it remembers
+   * may be invalid.
+   */
   collections = 0;
-  /** The bytes that the diagrams may use. The search lowers this limit when its other parts need more memory. */
+  /**
+   * The bytes that the diagrams may use. The search lowers this limit when its other parts need
+   * more memory.
+   */
   bytesMax: number;
   /**
-   * For each diagram node, the number of members, such as states, in the set that it stands for. Numbers beyond 2^53
-   * are rounded.
+   * For each diagram node, the number of members, such as states, in the set that it stands for.
+   * Numbers beyond 2^53 are rounded.
    */
   #sizes = new Float64Array(256);
   /**
-   * Four integers for each node, in one cache line: the start and end of its edges, its hash, and 1 if
-   * {@link isSaturated} is true for it.
+   * Four integers for each node, in one cache line: the start and end of its edges, its hash, and 1
+   * if {@link isSaturated} is true for it.
    */
   #nodes = new Int32Array(1024);
   #edgesEnd = 0;
   #nodesEnd = 2;
   #freeNodes: number[] = [];
-  /** The unique table: a hash table of all nodes, with linear probing. It ensures that equal sets are the same node. */
+  /**
+   * The unique table: a hash table of all nodes, with linear probing. It ensures that equal sets
+   * are the same node.
+   */
   #unique = new Int32Array(1024);
   /**
-   * The cache of operations, with four integers for each entry: a key, two operands and the result. A new entry
-   * replaces the one with the same hash.
+   * The cache of operations, with four integers for each entry: a key, two operands and the result.
+   * A new entry replaces the one with the same hash.
    */
   #cache: Int32Array;
   #storedCount = 0;
-  /** How often the cache of operations was read. The time of all operations is about proportional to this count. */
+  /**
+   * How often the cache of operations was read. The time of all operations is about proportional to
+   * this count.
+   */
   lookups = 0;
   #nextKey = firstFreeKey;
   /** The edges of the nodes that are being built. */
@@ -98,7 +129,8 @@ export class Diagrams {
   constructor({ bytesMax, cachedMax = 2 ** 23, edgesMin = 2 ** 24, growth = 2 }: DiagramLimits) {
     this.bytesMax = bytesMax;
     this.#growth = growth;
-    // A cached result has 16 bytes and an edge 8. So the cache gets a quarter of the memory, and garbage an eighth.
+    // A cached result has 16 bytes and an edge 8. So the cache gets a quarter of the memory, and
+    // garbage an eighth.
     this.#cachedMax = Math.min(cachedMax, bytesMax / 64);
     this.#edgesMin = Math.min(edgesMin, bytesMax / 64);
     this.#collectAt = this.#edgesMin;
@@ -119,8 +151,8 @@ export class Diagrams {
   }
 
   /**
-   * Whether a node is known to be saturated: its set is closed under all steps that involve only the node's variable
-   * and the variables below it in the diagram.
+   * Whether a node is known to be saturated: its set is closed under all steps that involve only
+   * the node's variable and the variables below it in the diagram.
    */
   isSaturated(node: number): boolean {
     return this.#nodes[4 * node + 3] === 1;
@@ -141,7 +173,10 @@ export class Diagrams {
     return 4 * tables + nodeBytes * this.#sizes.length;
   }
 
-  /** Begins a node. {@link push} its edges in the order of their values, and pass the result to {@link make}. */
+  /**
+   * Begins a node. {@link push} its edges in the order of their values, and pass the result to
+   * {@link make}.
+   */
   begin(): number {
     return this.#top;
   }
@@ -155,7 +190,8 @@ export class Diagrams {
   }
 
   /**
-   * Finishes a node with the edges that were pushed since {@link begin} returned `base`. An equal node is reused.
+   * Finishes a node with the edges that were pushed since {@link begin} returned `base`. An equal
+   * node is reused.
    *
    * @throws DiagramsFull if a new node would exceed `bytesMax`.
    */
@@ -238,8 +274,8 @@ export class Diagrams {
   }
 
   /**
-   * Reserves `count` consecutive keys, and returns the first. A key identifies an operation, such as union, in the
-   * cache that all operations on diagrams share.
+   * Reserves `count` consecutive keys, and returns the first. A key identifies an operation, such
+   * as union, in the cache that all operations on diagrams share.
    */
   newKeys(count = 1): number {
     this.#nextKey += count;
@@ -282,14 +318,17 @@ export class Diagrams {
     }
   }
 
-  /** Whether the number of edges has grown enough since the last garbage collection to make another one worthwhile. */
+  /**
+   * Whether the number of edges has grown enough since the last garbage collection to make another
+   * one worthwhile.
+   */
   get hasGarbage(): boolean {
     return this.#edgesEnd > this.#growth * this.#collectAt;
   }
 
   /**
-   * Collects garbage: frees all nodes that the sets in `roots` don't use, and empties the cache. The other nodes keep
-   * their numbers.
+   * Collects garbage: frees all nodes that the sets in `roots` don't use, and empties the cache.
+   * The other nodes keep their numbers.
    */
   collect(roots: Iterable<number>): void {
     const { edges } = this;
@@ -320,8 +359,8 @@ export class Diagrams {
   }
 
   /**
-   * The union of two sets. If both are marked as saturated (closed under the steps on their variables), so is the
-   * result.
+   * The union of two sets. If both are marked as saturated (closed under the steps on their
+   * variables), so is the result.
    */
   union(one: number, other: number): number {
     if (one === none || one === other) return other;
@@ -359,7 +398,10 @@ export class Diagrams {
     return this.store(minusKey, one, other, rest);
   }
 
-  /** The members, such as states, that are in both sets. It is faster if the first set is the smaller one. */
+  /**
+   * The members, such as states, that are in both sets. It is faster if the first set is the
+   * smaller one.
+   */
   intersection(one: number, other: number): number {
     if (one === none || one === other) return one;
     if (other === none) return none;
@@ -371,7 +413,10 @@ export class Diagrams {
     return this.store(intersectionKey, one, other, common);
   }
 
-  /** A copy of a node in which `childFor` gives the child of each edge. Edges to the empty set are left out. */
+  /**
+   * A copy of a node in which `childFor` gives the child of each edge. Edges to the empty set are
+   * left out.
+   */
   mapped(node: number, childFor: (value: number, child: number) => number): number {
     const { edges } = this;
     const base = this.#top;
@@ -394,7 +439,10 @@ export class Diagrams {
     }
   }
 
-  /** The node to which the edge with this value leads, or the empty set if the node has no such edge. */
+  /**
+   * The node to which the edge with this value leads, or the empty set if the node has no such
+   * edge.
+   */
   child(node: number, value: number): number {
     const { edges } = this;
     let low = this.start(node);
@@ -409,8 +457,8 @@ export class Diagrams {
   }
 
   /**
-   * The values that the variable at `index` has in the members of the set `node`, as a diagram with a single variable.
-   * For {[1, 5], [2, 7]} and the index 1, that is {[5], [7]}.
+   * The values that the variable at `index` has in the members of the set `node`, as a diagram with
+   * a single variable. For {[1, 5], [2, 7]} and the index 1, that is {[5], [7]}.
    */
   valuesAt(node: number, index: number): number {
     let values = this.cached(valuesKey, node, index);
@@ -429,7 +477,10 @@ export class Diagrams {
     return this.store(valuesKey, node, index, values);
   }
 
-  /** Makes the set whose only member is `tuple`, a list with one value for each diagram variable, such as a state. */
+  /**
+   * Makes the set whose only member is `tuple`, a list with one value for each diagram variable,
+   * such as a state.
+   */
   single(tuple: readonly number[]): number {
     return tuple.reduceRight((child, value) => {
       const base = this.#top;
@@ -438,14 +489,17 @@ export class Diagrams {
     }, unit);
   }
 
-  /** Whether a set contains `tuple`, a list with one value for each diagram variable, such as a state. */
+  /**
+   * Whether a set contains `tuple`, a list with one value for each diagram variable, such as a
+   * state.
+   */
   has(set: number, tuple: readonly number[]): boolean {
     return tuple.reduce((node, value) => this.child(node, value), set) === unit;
   }
 
   /**
-   * The lexicographically smallest member of a set, as a list with one value for each diagram variable. The set must
-   * not be empty.
+   * The lexicographically smallest member of a set, as a list with one value for each diagram
+   * variable. The set must not be empty.
    */
   first(set: number): number[] {
     const tuple = [];
@@ -478,8 +532,8 @@ export class Diagrams {
 }
 
 /**
- * The hash of an entry in the cache. Nodes that were made together are often used together, so the hash puts their
- * results next to each other in memory.
+ * The hash of an entry in the cache. Nodes that were made together are often used together, so the
+ * hash puts their results next to each other in memory.
  */
 function placeOf(key: number, one: number, other: number): number {
   return mix(key, one >> 2, other) ^ ((one & 3) << 2);

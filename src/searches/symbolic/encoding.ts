@@ -14,14 +14,14 @@ import { VariableOperator, type OperatorCosts, type SymbolicMove } from './move.
 import { variablesOf, type Reorder, type Variable } from './variables.ts';
 
 /**
- * Thrown if the current diagram variables can't express a step or something that a property reads, for example because
- * a channel has no variable. The search starts again with new variables, and keeps the local steps that it has
- * computed.
+ * Thrown if the current diagram variables can't express a step or something that a property reads,
+ * for example because a channel has no variable. The search starts again with new variables, and
+ * keeps the local steps that it has computed.
  */
 export class EncodingMismatch extends Error {
   /**
-   * Whether the restarted search may still split each inbox into one diagram variable per sender. True if the search
-   * only failed because a newly used channel had no variable.
+   * Whether the restarted search may still split each inbox into one diagram variable per sender.
+   * True if the search only failed because a newly used channel had no variable.
    */
   readonly maySplit: boolean;
 
@@ -34,13 +34,14 @@ export class EncodingMismatch extends Error {
 type Alternatives = readonly (readonly VariableOperator[])[];
 
 /**
- * Translates the states and steps of a compiled system for decision diagrams. The system stores a state as an array of
- * *slots*, one for each process, monitor and channel. The diagrams store it as a tuple with one value per variable.
+ * Translates the states and steps of a compiled system for decision diagrams. The system stores a
+ * state as an array of *slots*, one for each process, monitor and channel. The diagrams store it as
+ * a tuple with one value per variable.
  *
- * A process's slot contains its local state and its whole inbox. As one variable, a coordinator would have a value for
- * each combination of messages from all participants. So the inbox is split into one variable per sender, called a
- * *bag*, if every effect on the slot says how it splits: see `EffectParts`. The steps themselves are those of the plain
- * search.
+ * A process's slot contains its local state and its whole inbox. As one variable, a coordinator
+ * would have a value for each combination of messages from all participants. So the inbox is split
+ * into one variable per sender, called a *bag*, if every effect on the slot says how it splits: see
+ * `EffectParts`. The steps themselves are those of the plain search.
  */
 export class Encoding {
   readonly costs: OperatorCosts = { bytes: 0 };
@@ -48,32 +49,38 @@ export class Encoding {
   readonly slots: StateSlots;
   readonly variables: readonly Variable[];
   /**
-   * Whether each inbox has one diagram variable per sender. The variable of a process then holds only its local state.
+   * Whether each inbox has one diagram variable per sender. The variable of a process then holds
+   * only its local state.
    */
   readonly isSplit: boolean;
   /**
-   * The first error that a chart has thrown. The search goes on without the steps that throw: see {@link failingMoves}.
+   * The first error that a chart has thrown. The search goes on without the steps that throw: see
+   * {@link failingMoves}.
    */
   error: FaultlineError | undefined;
   readonly #failing: SymbolicMove[] = [];
   /**
-   * For each function that passes an event to a monitor, the states of the monitor in which that event has thrown an
-   * error.
+   * For each function that passes an event to a monitor, the states of the monitor in which that
+   * event has thrown an error.
    */
   readonly #failingValues = new Map<VariableOperator, Set<number>>();
   readonly #bySlot: (Variable | undefined)[] = [];
   /**
-   * For each process, the diagram variables that hold its incoming messages: fifo channels, or the parts of its inbox.
+   * For each process, the diagram variables that hold its incoming messages: fifo channels, or the
+   * parts of its inbox.
    */
   readonly #channels: readonly (readonly Variable[])[];
-  /** For each process, the diagram variables that make up its inbox: one for the messages from each sender. */
+  /**
+   * For each process, the diagram variables that make up its inbox: one for the messages from each
+   * sender.
+   */
   readonly #bags: readonly (readonly Variable[])[];
   readonly #alternatives = new Map<Effect, Alternatives>();
   readonly #takers = new Map<string, VariableOperator>();
   readonly #compositions = new Map<VariableOperator, Map<VariableOperator, VariableOperator>>();
   /**
-   * For each message in flight, the actions of the faults that can hit it without a step of its receiver, such as a
-   * loss.
+   * For each message in flight, the actions of the faults that can hit it without a step of its
+   * receiver, such as a loss.
    */
   readonly #faultActions = new Map<number, readonly number[]>();
   readonly #pairMoves: PairMoves;
@@ -99,7 +106,8 @@ export class Encoding {
   /**
    * The diagram variable for an index (slot) in the system's state array.
    *
-   * @throws EncodingMismatch if the slot was added after the variables were chosen, as for a newly used channel.
+   * @throws EncodingMismatch if the slot was added after the variables were chosen, as for a newly
+   *   used channel.
    */
   variableOf(slot: number): Variable {
     const variable = this.#bySlot[slot];
@@ -107,12 +115,18 @@ export class Encoding {
     return variable;
   }
 
-  /** The diagram variables that hold the messages in flight to a process, in their order in the diagram. */
+  /**
+   * The diagram variables that hold the messages in flight to a process, in their order in the
+   * diagram.
+   */
   channelsTo(process: number): readonly Variable[] {
     return this.#channels[process]!;
   }
 
-  /** Converts a state from the system's array form into a tuple with one value for each diagram variable. */
+  /**
+   * Converts a state from the system's array form into a tuple with one value for each diagram
+   * variable.
+   */
   stateOf(values: Int32Array): number[] {
     const { slots } = this;
     return this.variables.map((variable) => {
@@ -124,7 +138,10 @@ export class Encoding {
     });
   }
 
-  /** Converts a tuple with one value for each diagram variable back into a state in the system's array form. */
+  /**
+   * Converts a tuple with one value for each diagram variable back into a state in the system's
+   * array form.
+   */
   slotsOf(state: readonly number[]): Int32Array {
     const { slots } = this;
     const values = new Int32Array(slots.tables.slotCount);
@@ -135,9 +152,9 @@ export class Encoding {
   }
 
   /**
-   * Computes the entry of the system's state array that contains `variable`, from a tuple of diagram variables. For a
-   * process, this joins its local state and the parts of its inbox. `value` overrides the variable's value in the
-   * tuple.
+   * Computes the entry of the system's state array that contains `variable`, from a tuple of
+   * diagram variables. For a process, this joins its local state and the parts of its inbox.
+   * `value` overrides the variable's value in the tuple.
    */
   slotIn(state: readonly number[], variable: Variable, value = state[variable.level]!): number {
     if (!this.#isLocal(variable)) return value;
@@ -150,15 +167,16 @@ export class Encoding {
   }
 
   /**
-   * Extracts the id of a process's local state from the value of its diagram variable, which may also encode its inbox.
+   * Extracts the id of a process's local state from the value of its diagram variable, which may
+   * also encode its inbox.
    */
   localOf({ slot }: Variable, value: number): number {
     return this.isSplit ? value : this.slots.pair(slot, value).local;
   }
 
   /**
-   * How many messages are in flight in the diagram variable of a channel or an inbox part, if it has this value. 0 for
-   * any other variable.
+   * How many messages are in flight in the diagram variable of a channel or an inbox part, if it
+   * has this value. 0 for any other variable.
    */
   messageCount({ kind, slot }: Variable, value: number): number {
     if (kind === 'bag') return this.slots.inboxes.items(value).length;
@@ -166,8 +184,8 @@ export class Encoding {
   }
 
   /**
-   * Splits something that a property reads from a state, such as the messages to a process, by diagram variable. Each
-   * variable comes with a function from its value to its part of the result.
+   * Splits something that a property reads from a state, such as the messages to a process, by
+   * diagram variable. Each variable comes with a function from its value to its part of the result.
    */
   partsOf(question: SlotQuestion): readonly (readonly [Variable, SlotQuestion['answerFor']])[] {
     const { slot, parts, answerFor } = question;
@@ -183,8 +201,8 @@ export class Encoding {
   }
 
   /**
-   * The ids of the in-flight messages that the receiver can take next, in ascending order, if the diagram variable of a
-   * channel or an inbox part has this value.
+   * The ids of the in-flight messages that the receiver can take next, in ascending order, if the
+   * diagram variable of a channel or an inbox part has this value.
    */
   offered({ kind, slot }: Variable, value: number): readonly number[] {
     const { slots } = this;
@@ -194,8 +212,9 @@ export class Encoding {
   }
 
   /**
-   * The moves (transition rules) that start from this value of one diagram variable, such as the timeouts of a process
-   * or the loss of a message. Deliveries depend on two variables: see {@link deliveries}.
+   * The moves (transition rules) that start from this value of one diagram variable, such as the
+   * timeouts of a process or the loss of a message. Deliveries depend on two variables: see
+   * {@link deliveries}.
    */
   ownMoves(owner: Variable, value: number): readonly SymbolicMove[] {
     return this.#attempt({ owner, from: value, to: value, operators: [], action: -1 }, () =>
@@ -228,8 +247,8 @@ export class Encoding {
   }
 
   /**
-   * The moves (transition rules) in which a process receives the in-flight message `item`, if the process's diagram
-   * variable has this value.
+   * The moves (transition rules) in which a process receives the in-flight message `item`, if the
+   * process's diagram variable has this value.
    */
   deliveries(process: Variable, value: number, item: number): readonly SymbolicMove[] {
     const { slots } = this;
@@ -257,9 +276,9 @@ export class Encoding {
   }
 
   /**
-   * The update that removes the message `item` from the diagram variable of a channel. It disables the step unless
-   * `item` can be delivered next. The messages of the inbox with the id `left` are put back, such as a copy that stays
-   * in flight.
+   * The update that removes the message `item` from the diagram variable of a channel. It disables
+   * the step unless `item` can be delivered next. The messages of the inbox with the id `left` are
+   * put back, such as a copy that stays in flight.
    */
   #taker(channel: Variable, item: number, left: number): VariableOperator {
     const { inboxes } = this.slots;
@@ -269,8 +288,8 @@ export class Encoding {
         channel,
         (value) => {
           if (!this.offered(channel, value).includes(item)) return -1;
-          // A fifo channel stays unchanged here, because the delivery has a separate effect that removes the
-          // message.
+          // A fifo channel stays unchanged here, because the delivery has a separate effect that
+          // removes the message.
           if (channel.kind === 'queue') return value;
           const rest = inboxes.remove(value, item);
           return inboxes.items(left).reduce((bag, one) => inboxes.add(bag, one), rest);
@@ -281,8 +300,8 @@ export class Encoding {
   }
 
   /**
-   * Returns the moves (transition rules) that `find` computes. If a chart throws an error instead, this method records
-   * the error and returns no moves.
+   * Returns the moves (transition rules) that `find` computes. If a chart throws an error instead,
+   * this method records the error and returns no moves.
    *
    * @param guard - A move that is enabled in exactly the states in which that error occurs.
    */
@@ -302,8 +321,8 @@ export class Encoding {
   }
 
   /**
-   * Moves (transition rules) that are enabled in exactly the states in which a chart throws an error. They serve to
-   * find these states. `moves` must be all ordinary moves found so far.
+   * Moves (transition rules) that are enabled in exactly the states in which a chart throws an
+   * error. They serve to find these states. `moves` must be all ordinary moves found so far.
    */
   failingMoves(moves: readonly SymbolicMove[]): readonly SymbolicMove[] {
     const ofMonitors = [...this.#failingValues].flatMap(([failing, values]) => {
@@ -323,10 +342,11 @@ export class Encoding {
   }
 
   /**
-   * Translates a move (transition rule) of the compiled system, which changes entries of the state array, into moves
-   * that change diagram variables.
+   * Translates a move (transition rule) of the compiled system, which changes entries of the state
+   * array, into moves that change diagram variables.
    *
-   * @param first - Updates to apply before the effects of the move, such as taking the message from its channel.
+   * @param first - Updates to apply before the effects of the move, such as taking the message from
+   *   its channel.
    */
   #convert(
     owner: Variable,
@@ -363,8 +383,9 @@ export class Encoding {
   }
 
   /**
-   * Translates a step's effect on one entry of the state array, such as adding a message to an inbox, into alternative
-   * lists of updates to diagram variables. In each state, at most one of the lists is enabled.
+   * Translates a step's effect on one entry of the state array, such as adding a message to an
+   * inbox, into alternative lists of updates to diagram variables. In each state, at most one of
+   * the lists is enabled.
    */
   #alternativesOf({ slot, operator, parts }: Effect): Alternatives {
     const variable = this.variableOf(slot);
@@ -396,8 +417,8 @@ export class Encoding {
 
   #onBag(bag: Variable | undefined, apply: Operator): Alternatives {
     if (bag !== undefined) return [[new VariableOperator(this.costs, bag, apply)]];
-    // No diagram variable holds the messages from this sender to this receiver. That is fine as long as the step adds
-    // no such message.
+    // No diagram variable holds the messages from this sender to this receiver. That is fine as
+    // long as the step adds no such message.
     const result = apply(0);
     if (result > 0) throw new EncodingMismatch(true);
     return result === 0 ? [[]] : [];
@@ -444,17 +465,17 @@ export class Encoding {
   }
 
   /**
-   * Converts the value of a diagram variable into the corresponding entry of the system's state array. The two are
-   * equal, except for a process whose inbox has separate variables: its entry combines the local state with an empty
-   * inbox.
+   * Converts the value of a diagram variable into the corresponding entry of the system's state
+   * array. The two are equal, except for a process whose inbox has separate variables: its entry
+   * combines the local state with an empty inbox.
    */
   slotWith(variable: Variable, value: number): number {
     return this.#isLocal(variable) ? this.slots.pairValue(variable.slot, value, 0) : value;
   }
 
   /**
-   * Extracts the value of a diagram variable from the corresponding entry of the system's state array, such as the
-   * local state from an entry that also encodes the inbox.
+   * Extracts the value of a diagram variable from the corresponding entry of the system's state
+   * array, such as the local state from an entry that also encodes the inbox.
    */
   #valueIn(variable: Variable, value: number): number {
     if (variable.kind === 'bag') return this.slots.pair(variable.slot, value).inbox;

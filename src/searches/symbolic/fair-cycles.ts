@@ -15,45 +15,50 @@ import type { StateSpace } from './state-space.ts';
 import { movesOnCycles } from './value-graph.ts';
 
 /**
- * What a cycle must look like to count as a counterexample: which moves (transition rules) it may use, and which groups
- * of actions it must take besides those that fairness demands.
+ * What a cycle must look like to count as a counterexample: which moves (transition rules) it may
+ * use, and which groups of actions it must take besides those that fairness demands.
  */
 export interface CycleRule {
   readonly moves: MoveSet;
   /**
-   * For each group of actions that fairness treats as one, by id: the moves in `moves` whose steps satisfy its
-   * fairness.
+   * For each group of actions that fairness treats as one, by id: the moves in `moves` whose steps
+   * satisfy its fairness.
    */
   readonly serving: ReadonlyMap<number, MoveSet>;
-  /** The ids of the groups of actions that the cycle must take, whether or not they are enabled, such as ticks. */
+  /**
+   * The ids of the groups of actions that the cycle must take, whether or not they are enabled,
+   * such as ticks.
+   */
   readonly required: readonly number[];
 }
 
 /**
- * Finds where fair behaviors can end: in a state that enables no fair action, or in a cycle. Fair actions are grouped
- * into *classes* as in the plain search: see `ActionClasses` and `FairnessJudge`.
+ * Finds where fair behaviors can end: in a state that enables no fair action, or in a cycle. Fair
+ * actions are grouped into *classes* as in the plain search: see `ActionClasses` and
+ * `FairnessJudge`.
  *
- * Cost: in each iteration, one backward reachability search for each class. Few iterations are needed in practice.
+ * Cost: in each iteration, one backward reachability search for each class. Few iterations are
+ * needed in practice.
  * Source: Emerson & Lei, "Modalities for Model Checking", Sci. Comput. Program. 8(3), 1987.
  */
 export class FairCycles {
   readonly classes: ActionClasses;
   /**
-   * The ids of the groups of fair actions that contain ticks. A state in which time passes without any change satisfies
-   * their fairness.
+   * The ids of the groups of fair actions that contain ticks. A state in which time passes without
+   * any change satisfies their fairness.
    */
   readonly ticks: readonly number[];
   /**
-   * The alternative conditions under which a cycle can really repeat in a timed model: it lets time pass, or none of
-   * its steps needs time. See `lassoInTime`.
+   * The alternative conditions under which a cycle can really repeat in a timed model: it lets time
+   * pass, or none of its steps needs time. See `lassoInTime`.
    */
   readonly rules: readonly CycleRule[];
   readonly #space: StateSpace;
   readonly #onRound: () => void;
   readonly #anyCycle: CycleRule;
   /**
-   * For each group of actions that fairness treats as one, the moves (transition rules) that belong to it. A state
-   * enables the group if it enables one of these moves.
+   * For each group of actions that fairness treats as one, the moves (transition rules) that belong
+   * to it. A state enables the group if it enables one of these moves.
    */
   readonly #enabling: ReadonlyMap<number, MoveSet>;
 
@@ -77,8 +82,8 @@ export class FairCycles {
   }
 
   /**
-   * Describes the cycles that use only the `allowed` moves (transition rules). Most moves can never be undone, so they
-   * lie on no cycle. Leaving them out makes the search for cycles fast.
+   * Describes the cycles that use only the `allowed` moves (transition rules). Most moves can never
+   * be undone, so they lie on no cycle. Leaving them out makes the search for cycles fast.
    */
   #ruleFor(allowed: readonly SymbolicMove[]): CycleRule {
     const moves = movesOnCycles(allowed);
@@ -101,9 +106,9 @@ export class FairCycles {
   }
 
   /**
-   * A superset of the states in which a fair behavior that violates the property can stay or cycle forever. It is
-   * cheap, because it disregards the order in which the property's automaton reads states, and how they are reached.
-   * For most properties that hold, the set is empty.
+   * A superset of the states in which a fair behavior that violates the property can stay or cycle
+   * forever. It is cheap, because it disregards the order in which the property's automaton reads
+   * states, and how they are reached. For most properties that hold, the set is empty.
    */
   *possibleEnds(product: SetProduct): Pausable<number> {
     const space = this.#space;
@@ -122,8 +127,8 @@ export class FairCycles {
   }
 
   /**
-   * The product states in `within` in which a behavior can stutter forever: no fair action is enabled, and the
-   * property's automaton accepts.
+   * The product states in `within` in which a behavior can stutter forever: no fair action is
+   * enabled, and the property's automaton accepts.
    */
   *stops(product: SetProduct, within: number): Pausable<number> {
     const { diagrams, closures } = this.#space.manager;
@@ -134,8 +139,9 @@ export class FairCycles {
       if (closures.isPauseDue()) yield;
     }
     let left = product.pairs(() => plain.at(quiet, 0));
-    // A behavior that stays in one system state forever makes the property's automaton read that state again and again.
-    // It only violates the property if the automaton then passes an accepting state infinitely often.
+    // A behavior that stays in one system state forever makes the property's automaton read that
+    // state again and again. It only violates the property if the automaton then passes an
+    // accepting state infinitely often.
     const before = (target: number) =>
       product.where(left, (states, location) =>
         diagrams.intersection(product.entering(location, target), states),
@@ -151,16 +157,19 @@ export class FairCycles {
     return diagrams.intersection(left, within);
   }
 
-  /** The product states in `within` that can reach a fair, accepting cycle without leaving `within`. */
+  /**
+   * The product states in `within` that can reach a fair, accepting cycle without leaving `within`.
+   */
   cycles(product: SetProduct, within: number, rule: CycleRule): Pausable<number> {
     const recurs = (left: number) => product.sources(product.accepting(left), rule.moves, left);
     return this.#fairPart(product, within, rule, recurs);
   }
 
   /**
-   * The greatest subset of `within` in which each product state can reach all that a fair cycle needs: a state that
-   * `recurs` selects, and for each group of fair actions a step of that group. For weak fairness, a state that disables
-   * the group will do. A group with strong fairness only matters to the states that enable it.
+   * The greatest subset of `within` in which each product state can reach all that a fair cycle
+   * needs: a state that `recurs` selects, and for each group of fair actions a step of that group.
+   * For weak fairness, a state that disables the group will do. A group with strong fairness only
+   * matters to the states that enable it.
    */
   *#fairPart(
     product: SetProduct,
@@ -170,7 +179,8 @@ export class FairCycles {
   ): Pausable<number> {
     const { diagrams } = this.#space.manager;
     const { moves, serving, required } = rule;
-    // Groups of fair actions that no cycle can take come first, because they remove the most states.
+    // Groups of fair actions that no cycle can take come first, because they remove the most
+    // states.
     const ids = [...new Set([...required, ...this.#enabling.keys()])].sort(
       (id, other) => Number(serving.has(id)) - Number(serving.has(other)),
     );
@@ -194,7 +204,10 @@ export class FairCycles {
     return left;
   }
 
-  /** The product states among `pairs` that enable an action of the group of fair actions with this `id`. */
+  /**
+   * The product states among `pairs` that enable an action of the group of fair actions with this
+   * `id`.
+   */
   enabled(product: SetProduct, pairs: number, id: number): number {
     return product.where(
       pairs,
@@ -203,8 +216,8 @@ export class FairCycles {
   }
 
   /**
-   * The product states among `pairs` that satisfy the fairness of the group of actions `id`: by a step of that group
-   * that stays in `pairs`, or, for ticks, by letting time pass without a change.
+   * The product states among `pairs` that satisfy the fairness of the group of actions `id`: by a
+   * step of that group that stays in `pairs`, or, for ticks, by letting time pass without a change.
    */
   served(product: SetProduct, pairs: number, { serving }: CycleRule, id: number): number {
     const space = this.#space;

@@ -12,11 +12,17 @@ import { SetPredicate, type Selected } from './set-predicate.ts';
 import { disagreement, ShortestPaths } from './shortest-path.ts';
 import type { StateSpace } from './state-space.ts';
 
-/** What violates or witnesses a safety property: the states, steps or deadlocks for which `ask` returns `result`. */
+/**
+ * What violates or witnesses a safety property: the states, steps or deadlocks for which `ask`
+ * returns `result`.
+ */
 interface Wanted {
   readonly among: 'states' | 'steps' | 'deadlocks';
   readonly ask: (view: (side: 0 | 1) => View) => boolean;
-  /** The user's function that `ask` calls. Its source text tells whether it may write to outer variables. */
+  /**
+   * The user's function that `ask` calls. Its source text tells whether it may write to outer
+   * variables.
+   */
   readonly code: unknown;
   readonly result: boolean;
 }
@@ -24,8 +30,8 @@ interface Wanted {
 /** Finds the counterexamples, witnesses and errors in a state space that has been explored. */
 export class Findings {
   /**
-   * For each property, the predicates that have been evaluated for it. Each counts how often the user's function was
-   * called.
+   * For each property, the predicates that have been evaluated for it. Each counts how often the
+   * user's function was called.
    */
   readonly predicates = new Map<string, SetPredicate[]>();
   readonly #space: StateSpace;
@@ -52,8 +58,8 @@ export class Findings {
     const { error } = space;
     if (error === undefined) return;
     const failed = diagrams.union(space.failed, space.withChartErrors());
-    // If no reached state has the error, it was thrown while the test for deadlocks tried a repair, such as a restart,
-    // outside the constraint. No trace leads there.
+    // If no reached state has the error, it was thrown while the test for deadlocks tried a repair,
+    // such as a restart, outside the constraint. No trace leads there.
     if (failed === none) throw error;
     const path = yield* this.paths.to(failed);
     const end = diagrams.single(encoding.stateOf(path.at(-1)!));
@@ -66,7 +72,8 @@ export class Findings {
   /**
    * A shortest counterexample or witness of a property, if there is one.
    *
-   * @throws SpecError if the property throws an error in a state that is nearer to the initial states.
+   * @throws SpecError if the property throws an error in a state that is nearer to the initial
+   *   states.
    */
   *traceAbout(name: string, property: SafetyProperty): Pausable<Trace | undefined> {
     const { manager } = this.#space;
@@ -78,8 +85,8 @@ export class Findings {
     const goal = manager.diagrams.union(found, failed);
     if (goal === none) return undefined;
     const path = yield* this.paths.to(goal);
-    // The plain search's test of the property has to confirm the path. For a step invariant or a refinement, that test
-    // also finds the violating last step.
+    // The plain search's test of the property has to confirm the path. For a step invariant or a
+    // refinement, that test also finds the violating last step.
     const finds = testPathEnd(system, name, property, judges);
     const lastSteps = wanted.among === 'steps' ? successorsOf(system, path.at(-1)!) : undefined;
     const paths = lastSteps?.map(({ slots }) => [...path, slots]) ?? [path];
@@ -144,7 +151,8 @@ export class Findings {
           result: false,
         };
       case 'refines': {
-        // Only steps are checked here, because the plain search has already compared the initial states.
+        // Only steps are checked here, because the plain search has already compared the initial
+        // states.
         const allows = refinementStep(this.#space.manager.encoding.slots.model, property);
         return {
           among: 'steps',
@@ -166,8 +174,8 @@ export class Findings {
       predicate.expect(asked);
       return yield* predicate.select(among === 'states' ? checked : deadlocks, result);
     }
-    // If the property allows a step that changes nothing, only the steps that change what the property reads need a
-    // check. These are usually few.
+    // If the property allows a step that changes nothing, only the steps that change what the
+    // property reads need a check. These are usually few.
     const { found, failed } = yield* predicate.select(reached, result);
     const isStrict = found !== none || failed !== none;
     const noticed = isStrict ? moves : moves.filter(predicate.changeTest(true));
@@ -175,7 +183,10 @@ export class Findings {
     return yield* predicate.select(reached, result, noticed);
   }
 
-  /** Runs `act`. If that throws an error about the spec, the error is thrown again with the trace of `path`. */
+  /**
+   * Runs `act`. If that throws an error about the spec, the error is thrown again with the trace of
+   * `path`.
+   */
   #withTrace<Result>(path: readonly Int32Array[], act: () => Result): Result {
     try {
       return act();

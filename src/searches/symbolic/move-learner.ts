@@ -5,37 +5,42 @@ import type { SymbolicMove } from './move.ts';
 import type { Variable } from './variables.ts';
 
 /**
- * Discovers the moves (transition rules) that sets of states enable. A chart is only run on a local state and a message
- * that occur together in one state, so it computes the same steps as in the plain search.
+ * Discovers the moves (transition rules) that sets of states enable. A chart is only run on a local
+ * state and a message that occur together in one state, so it computes the same steps as in the
+ * plain search.
  *
- * A delivery depends on two diagram variables, a channel and its receiver. It is discovered at the one that is higher
- * in the diagram, by looking up the values of the other one in the nodes below.
+ * A delivery depends on two diagram variables, a channel and its receiver. It is discovered at the
+ * one that is higher in the diagram, by looking up the values of the other one in the nodes below.
  */
 export class Learner {
   /** All moves (transition rules) found so far, including those that change nothing. */
   readonly moves: SymbolicMove[] = [];
   /**
-   * How often moves were computed: once for each value of a diagram variable, and once for each delivery of a message
-   * to a process's local state.
+   * How often moves were computed: once for each value of a diagram variable, and once for each
+   * delivery of a message to a process's local state.
    */
   learnedCount = 0;
-  /** The total number of messages in all contents of channels seen so far, for the estimate of memory. */
+  /**
+   * The total number of messages in all contents of channels seen so far, for the estimate of
+   * memory.
+   */
   messageCount = 0;
   readonly #diagrams: Diagrams;
   readonly #encoding: Encoding;
   /**
-   * For each diagram variable and each of its values, whether the steps that start from that value alone, such as
-   * timeouts, have been computed.
+   * For each diagram variable and each of its values, whether the steps that start from that value
+   * alone, such as timeouts, have been computed.
    */
   readonly #hasOwnMoves: readonly boolean[][];
   readonly #offered: readonly (readonly number[])[][];
   /**
-   * For each process, the pairs of a value of its diagram variable and a message for which the delivery has been
-   * computed.
+   * For each process, the pairs of a value of its diagram variable and a message for which the
+   * delivery has been computed.
    */
   readonly #hasDeliveries: readonly PairMap[];
   /**
-   * For each process, the position of the last diagram variable that holds messages to it, or -1 if it receives none.
+   * For each process, the position of the last diagram variable that holds messages to it, or -1 if
+   * it receives none.
    */
   readonly #lastChannels: readonly number[];
   readonly #keys: Readonly<Record<'items' | 'ofValue' | 'ofItem' | 'all', number>>;
@@ -54,7 +59,10 @@ export class Learner {
     this.#keys = { items: key, ofValue: key + 1, ofItem: key + 2, all: key + 3 };
   }
 
-  /** Computes the moves (transition rules) that the states of a set enable, and adds the new ones to `moves`. */
+  /**
+   * Computes the moves (transition rules) that the states of a set enable, and adds the new ones to
+   * `moves`.
+   */
   learnAll(set: number, level = 0): void {
     const diagrams = this.#diagrams;
     if (set === none || set === unit || diagrams.cached(this.#keys.all, set, 0) >= 0) return;
@@ -66,8 +74,9 @@ export class Learner {
   }
 
   /**
-   * Computes the moves (transition rules) for one edge of a diagram, which gives the variable at `level` this `value`:
-   * those that depend on the value alone, and the deliveries that combine it with a variable further down.
+   * Computes the moves (transition rules) for one edge of a diagram, which gives the variable at
+   * `level` this `value`: those that depend on the value alone, and the deliveries that combine it
+   * with a variable further down.
    */
   learn(level: number, value: number, child: number): void {
     const variable = this.#encoding.variables[level]!;
@@ -108,8 +117,9 @@ export class Learner {
   }
 
   /**
-   * The ids of the in-flight messages that a process can receive from the channels in a diagram node and its
-   * descendants. The result is a diagram with a single variable, whose values are these ids.
+   * The ids of the in-flight messages that a process can receive from the channels in a diagram
+   * node and its descendants. The result is a diagram with a single variable, whose values are
+   * these ids.
    */
   #itemsTo(process: number, node: number, level: number): number {
     if (level > this.#lastChannels[process]!) return none;

@@ -4,16 +4,17 @@ import type { Relation } from './relation.ts';
 import type { DiagramManager } from './diagram-manager.ts';
 
 /**
- * A set of moves (transition rules), with operations that apply them to sets of states once all reachable states are
- * known. As in the plain search, a move of the environment, such as a tick, only counts as a step in the states that it
- * changes. Each transition relation is built when it is first needed.
+ * A set of moves (transition rules), with operations that apply them to sets of states once all
+ * reachable states are known. As in the plain search, a move of the environment, such as a tick,
+ * only counts as a step in the states that it changes. Each transition relation is built when it is
+ * first needed.
  */
 export class MoveSet {
   readonly moves: readonly SymbolicMove[];
   readonly #manager: DiagramManager;
   /**
-   * The moves in two groups: those that count as a step wherever they are enabled, and those, such as ticks, that only
-   * count in states that they change.
+   * The moves in two groups: those that count as a step wherever they are enabled, and those, such
+   * as ticks, that only count in states that they change.
    */
   readonly #groups: readonly (readonly SymbolicMove[])[];
   readonly #forward: Relation[] = [];
@@ -29,8 +30,8 @@ export class MoveSet {
   }
 
   /**
-   * For each diagram variable, the transition relation of the moves that involve it and no variable above it, as
-   * `Closures` needs them.
+   * For each diagram variable, the transition relation of the moves that involve it and no variable
+   * above it, as `Closures` needs them.
    */
   get byLevel(): readonly Relation[] {
     const changes = ({ from, to, operators }: SymbolicMove) => from !== to || operators.length > 0;
@@ -39,8 +40,8 @@ export class MoveSet {
   }
 
   /**
-   * The states of `set` that have a step into the set `target`. With `anyState` as the target, those that have any
-   * step.
+   * The states of `set` that have a step into the set `target`. With `anyState` as the target,
+   * those that have any step.
    */
   sources(set: number, target: number): number {
     return this.#union(this.#forward, (relation, mustChange) =>

@@ -5,13 +5,16 @@ import { none, type Diagrams } from './diagrams.ts';
 const fewValuesMax = 24;
 
 /**
- * Builds a node of a decision diagram from edges that arrive in any order. Each edge leads to a set. Whenever that set
- * grows, the edge is queued, so that the caller can process it again. After {@link finish}, the draft can build the
- * next node.
+ * Builds a node of a decision diagram from edges that arrive in any order. Each edge leads to a
+ * set. Whenever that set grows, the edge is queued, so that the caller can process it again. After
+ * {@link finish}, the draft can build the next node.
  */
 export class NodeDraft {
   readonly #diagrams: Diagrams;
-  /** For each value of the node's variable, the set to which its edge leads so far, or the empty set. */
+  /**
+   * For each value of the node's variable, the set to which its edge leads so far, or the empty
+   * set.
+   */
   #children = new Int32Array(64);
   #isQueued = new Int32Array(64);
   /** The values of the node's variable that have an edge so far. */
@@ -26,8 +29,8 @@ export class NodeDraft {
   }
 
   /**
-   * Adds an edge for `value` to the diagram node that is being built, leading to the set `child`. If that edge exists,
-   * it now leads to the union of its set and `child`.
+   * Adds an edge for `value` to the diagram node that is being built, leading to the set `child`.
+   * If that edge exists, it now leads to the union of its set and `child`.
    */
   add(value: number, child: number): void {
     if (child === none) return;
@@ -57,8 +60,8 @@ export class NodeDraft {
   }
 
   /**
-   * Dequeues the next edge of the unfinished diagram node whose child set has grown, and returns the edge's value.
-   * Returns -1 if there is none.
+   * Dequeues the next edge of the unfinished diagram node whose child set has grown, and returns
+   * the edge's value. Returns -1 if there is none.
    */
   nextGrown(): number {
     if (this.#head === this.#tail) return -1;

@@ -5,34 +5,44 @@ import type { Relation } from './relation.ts';
 import type { DiagramManager } from './diagram-manager.ts';
 import type { Variable } from './variables.ts';
 
-/** Something that a property reads from one diagram variable, such as "has participant 1 committed?". */
+/**
+ * Something that a property reads from one diagram variable, such as "has participant 1
+ * committed?".
+ */
 export interface Reading {
   readonly level: number;
-  /** What the property reads if the variable has this value, encoded as a number. Equal numbers mean equal results. */
+  /**
+   * What the property reads if the variable has this value, encoded as a number. Equal numbers mean
+   * equal results.
+   */
   readonly answerFor: (value: number) => number;
 }
 
 /**
- * A number that a property gets from a state, such as the result of `view.count`, as a sum with one term for each
- * diagram variable that the property reads. A single read is a sum with one term.
+ * A number that a property gets from a state, such as the result of `view.count`, as a sum with one
+ * term for each diagram variable that the property reads. A single read is a sum with one term.
  */
 export interface Sum {
-  /** The key under which the diagrams' cache stores the results of filtering a set by this sum (`Quotient.alike`). */
+  /**
+   * The key under which the diagrams' cache stores the results of filtering a set by this sum
+   * (`Quotient.alike`).
+   */
   readonly key: number;
   readonly terms: readonly (((pair: number) => number) | undefined)[];
 }
 
 /**
- * Groups the values of one diagram variable into classes that a property can't tell apart, such as all local states in
- * which a participant has committed. Each class is represented by the first of its values that was seen.
+ * Groups the values of one diagram variable into classes that a property can't tell apart, such as
+ * all local states in which a participant has committed. Each class is represented by the first of
+ * its values that was seen.
  */
 class Classes {
   readonly level: number;
   readonly draft: NodeDraft;
   /**
-   * The changes of this diagram variable seen so far, each as the class of its value before a step and after it. A
-   * class is a group of values that the property can't tell apart. The diagrams that a `Quotient` builds hold indices
-   * into this list.
+   * The changes of this diagram variable seen so far, each as the class of its value before a step
+   * and after it. A class is a group of values that the property can't tell apart. The diagrams
+   * that a `Quotient` builds hold indices into this list.
    */
   readonly pairs: (readonly [number, number])[] = [];
   readonly #readings: readonly Reading[];
@@ -65,20 +75,22 @@ class Classes {
 }
 
 /**
- * Reduces a set of states or steps to the differences that a property can see. Diagram variables that it doesn't read
- * are dropped, and values that look the same to it are merged. If it only reads who has committed, the result has one
- * tuple for each combination of committed participants. A state counts as a step to itself.
+ * Reduces a set of states or steps to the differences that a property can see. Diagram variables
+ * that it doesn't read are dropped, and values that look the same to it are merged. If it only
+ * reads who has committed, the result has one tuple for each combination of committed participants.
+ * A state counts as a step to itself.
  */
 export class Quotient {
   readonly #manager: DiagramManager;
   /**
-   * For each diagram variable that the property reads, from the top, the groups of values that look the same to the
-   * property. A state that is reduced to what the property reads has one entry for each of these variables.
+   * For each diagram variable that the property reads, from the top, the groups of values that look
+   * the same to the property. A state that is reduced to what the property reads has one entry for
+   * each of these variables.
    */
   readonly #read: readonly Classes[];
   /**
-   * For each position in the diagram, the index of its variable in `#read`. Undefined if the property doesn't read that
-   * variable.
+   * For each position in the diagram, the index of its variable in `#read`. Undefined if the
+   * property doesn't read that variable.
    */
   readonly #indices: (number | undefined)[] = [];
   readonly #readsMessages: boolean;
@@ -100,10 +112,11 @@ export class Quotient {
   }
 
   /**
-   * Makes a function that tells whether a move (transition rule) may change something that the property reads.
+   * Makes a function that tells whether a move (transition rule) may change something that the
+   * property reads.
    *
-   * @param isExplored - Whether the moves' updates have been applied to all reachable values. If not, any update to a
-   *   variable that the property reads counts as a change.
+   * @param isExplored - Whether the moves' updates have been applied to all reachable values. If
+   *   not, any update to a variable that the property reads counts as a change.
    */
   changeTest(isExplored: boolean): (move: SymbolicMove) => boolean {
     const differ = ({ level }: Variable, from: number, to: number) =>
@@ -120,8 +133,8 @@ export class Quotient {
   }
 
   /**
-   * Reduces a set of states to what the property can see of them. Given the relation `steps`, it instead reduces the
-   * steps that change these states.
+   * Reduces a set of states to what the property can see of them. Given the relation `steps`, it
+   * instead reduces the steps that change these states.
    */
   of(set: number, steps: Relation | undefined): number {
     return steps === undefined ? this.#ofStates(set, 0) : this.#of(set, 0, steps, 0);
@@ -135,10 +148,11 @@ export class Quotient {
   }
 
   /**
-   * Takes the steps that start in the states of `node`, and returns a diagram of what the property reads before and
-   * after each step. Steps that change nothing are left out.
+   * Takes the steps that start in the states of `node`, and returns a diagram of what the property
+   * reads before and after each step. Steps that change nothing are left out.
    *
-   * @param hasChanged - 1 if the step has already changed a diagram variable above `node`, and otherwise 0.
+   * @param hasChanged - 1 if the step has already changed a diagram variable above `node`, and
+   *   otherwise 0.
    */
   #of(node: number, level: number, steps: Relation, hasChanged: number): number {
     const { diagrams, relations } = this.#manager;
@@ -160,16 +174,16 @@ export class Quotient {
   }
 
   /**
-   * The inverse of {@link of}, which reduces states to what the property reads. Returns the states of `set` whose
-   * reduced form is in the set `part`. Given the relation `steps`, it returns the states that have a step whose reduced
-   * form is in `part`.
+   * The inverse of {@link of}, which reduces states to what the property reads. Returns the states
+   * of `set` whose reduced form is in the set `part`. Given the relation `steps`, it returns the
+   * states that have a step whose reduced form is in `part`.
    */
   lift(set: number, steps: Relation | undefined, part: number): number {
     const { diagrams, relations } = this.#manager;
     const lifted = (node: number, level: number, relation: Relation, wanted: number): number => {
-      // The cache has room for only two operands, so `wanted` holds two values. Its lowest bit tells whether the step
-      // has changed a diagram variable above `node`. The other bits are the node of `part` that the remaining variables
-      // must match.
+      // The cache has room for only two operands, so `wanted` holds two values. Its lowest bit
+      // tells whether the step has changed a diagram variable above `node`. The other bits are the
+      // node of `part` that the remaining variables must match.
       const below = wanted >> 1;
       const hasChanged = wanted & 1;
       if (below === none || (relation === relations.identity && hasChanged === 0)) return none;
@@ -193,8 +207,9 @@ export class Quotient {
   }
 
   /**
-   * Finds a real state in `set` for `tuple`, which lists only what the property reads of a state or step (see
-   * {@link of}). Returns that state and the state after its step. The two are equal if `steps` is undefined.
+   * Finds a real state in `set` for `tuple`, which lists only what the property reads of a state or
+   * step (see {@link of}). Returns that state and the state after its step. The two are equal if
+   * `steps` is undefined.
    */
   memberOf(
     set: number,
@@ -236,9 +251,9 @@ export class Quotient {
   }
 
   /**
-   * The values that the diagram variable at `level` has before (`side` 0) or after (1) the steps in `part`, a set that
-   * is reduced to what the property reads. Values that look the same to the property are listed once. Empty if the
-   * property doesn't read the variable.
+   * The values that the diagram variable at `level` has before (`side` 0) or after (1) the steps in
+   * `part`, a set that is reduced to what the property reads. Values that look the same to the
+   * property are listed once. Empty if the property doesn't read the variable.
    */
   classesIn(part: number, level: number, side: 0 | 1): ReadonlySet<number> {
     const { diagrams } = this.#manager;
@@ -251,17 +266,18 @@ export class Quotient {
   }
 
   /**
-   * The result of one read of the property, before (`side` 0) or after (1) the step, as a `Sum` with a single term. The
-   * same arguments give the same object.
+   * The result of one read of the property, before (`side` 0) or after (1) the step, as a `Sum`
+   * with a single term. The same arguments give the same object.
    */
   answerTo(reading: Reading, side: 0 | 1): Sum {
     return this.#sums[side].getOrInsertComputed(reading, () => this.sumOf([reading], side));
   }
 
   /**
-   * Makes a `Sum`: a number that adds up what a property reads from several diagram variables, as `view.count` adds 1
-   * for each committed participant. It is read before (`side` 0) or after (1) the step. Each of the `readings` must
-   * give the same result for all values that this `Quotient` treats as equal.
+   * Makes a `Sum`: a number that adds up what a property reads from several diagram variables, as
+   * `view.count` adds 1 for each committed participant. It is read before (`side` 0) or after (1)
+   * the step. Each of the `readings` must give the same result for all values that this `Quotient`
+   * treats as equal.
    */
   sumOf(readings: readonly Reading[], side: 0 | 1): Sum {
     const terms: Sum['terms'][number][] = [];
@@ -274,8 +290,9 @@ export class Quotient {
   }
 
   /**
-   * Filters `part`, a set of states or steps that are reduced to what the property reads. Keeps those in which `sum`,
-   * such as the number of committed participants, has the same value as in the member `tuple`.
+   * Filters `part`, a set of states or steps that are reduced to what the property reads. Keeps
+   * those in which `sum`, such as the number of committed participants, has the same value as in
+   * the member `tuple`.
    */
   alike(part: number, sum: Sum, tuple: readonly number[]): number {
     const total = sum.terms.reduce((all, term, index) => all + term!(tuple[index]!), 0);

@@ -3,11 +3,14 @@ import { NodeDraft } from './node-draft.ts';
 import type { SymbolicMove, VariableOperator } from './move.ts';
 
 /**
- * One alternative in a transition relation: what some steps do to one diagram variable, and in `rest`, what they do to
- * the variables below it.
+ * One alternative in a transition relation: what some steps do to one diagram variable, and in
+ * `rest`, what they do to the variables below it.
  */
 export interface Branch {
-  /** The update to this diagram variable. Undefined if the variable gets the value `to`, or keeps its value. */
+  /**
+   * The update to this diagram variable. Undefined if the variable gets the value `to`, or keeps
+   * its value.
+   */
   readonly operator: VariableOperator | undefined;
   /**
    * The variable's new value, if the steps start from one fixed value of this variable (it is their
@@ -18,26 +21,32 @@ export interface Branch {
 }
 
 /**
- * What some steps do to one diagram variable and all variables below it. A relation lists the alternatives for its own
- * variable, such as "add a vote to this inbox" or "leave it alone", and each alternative points to the relation for the
- * next variable. Steps with equal updates share these objects, and so share cached results.
+ * What some steps do to one diagram variable and all variables below it. A relation lists the
+ * alternatives for its own variable, such as "add a vote to this inbox" or "leave it alone", and
+ * each alternative points to the relation for the next variable. Steps with equal updates share
+ * these objects, and so share cached results.
  */
 export class Relation {
-  /** The first of the keys under which operations on this relation cache their results: see {@link keyOffsets}. */
+  /**
+   * The first of the keys under which operations on this relation cache their results: see
+   * {@link keyOffsets}.
+   */
   readonly key: number;
   /**
-   * The alternatives that don't need one fixed value of this variable, such as adding a message to an inbox or leaving
-   * the variable alone. Each applies to any value that its update allows.
+   * The alternatives that don't need one fixed value of this variable, such as adding a message to
+   * an inbox or leaving the variable alone. Each applies to any value that its update allows.
    */
   readonly branches: Branch[] = [];
   /**
-   * For each value of this relation's diagram variable, the alternatives that apply only to that value. For a process's
-   * variable, these are the steps that the process itself takes from that local state.
+   * For each value of this relation's diagram variable, the alternatives that apply only to that
+   * value. For a process's variable, these are the steps that the process itself takes from that
+   * local state.
    */
   readonly owned: (Branch[] | undefined)[] = [];
   /**
-   * A cache of the relations that extend this one upward by one diagram variable, by their update to that variable
-   * (undefined if they leave it alone). Through this cache, moves with the same updates share their relations.
+   * A cache of the relations that extend this one upward by one diagram variable, by their update
+   * to that variable (undefined if they leave it alone). Through this cache, moves with the same
+   * updates share their relations.
    */
   readonly longer = new Map<VariableOperator | undefined, Relation>();
 
@@ -46,8 +55,9 @@ export class Relation {
   }
 
   /**
-   * Calls `visit` for each step from a value of this diagram variable, with the new value and the relation for the
-   * variables below. It runs no chart, so the search must have taken these steps before.
+   * Calls `visit` for each step from a value of this diagram variable, with the new value and the
+   * relation for the variables below. It runs no chart, so the search must have taken these steps
+   * before.
    */
   forEach(value: number, visit: (to: number, rest: Relation) => void): void {
     for (const { operator, rest } of this.branches) {
@@ -60,8 +70,9 @@ export class Relation {
 }
 
 /**
- * For each operation on a relation, the offset of its cache key from `Relation.key`. Saturation uses the offset 0. The
- * first three operations also use the next key, for steps that must change the state.
+ * For each operation on a relation, the offset of its cache key from `Relation.key`. Saturation
+ * uses the offset 0. The first three operations also use the next key, for steps that must change
+ * the state.
  */
 export const keyOffsets = {
   successors: 1,
@@ -77,13 +88,19 @@ const keyCount = 10;
 export const anyState = -1;
 
 /**
- * Builds transition relations, and applies them to sets of states. With `mustChange`, a step that changes nothing
- * doesn't count.
+ * Builds transition relations, and applies them to sets of states. With `mustChange`, a step that
+ * changes nothing doesn't count.
  */
 export class Relations {
-  /** The relation that changes nothing. It applies to all variables below the last one that a step changes. */
+  /**
+   * The relation that changes nothing. It applies to all variables below the last one that a step
+   * changes.
+   */
   readonly identity: Relation;
-  /** The number of `Relation` objects that were made, including those nested in others, for the estimate of memory. */
+  /**
+   * The number of `Relation` objects that were made, including those nested in others, for the
+   * estimate of memory.
+   */
   count = 0;
   readonly #diagrams: Diagrams;
   readonly #levelCount: number;
@@ -97,7 +114,9 @@ export class Relations {
     this.identity.branches.push({ operator: undefined, to: -1, rest: this.identity });
   }
 
-  /** Builds the transition relation of some moves (transition rules), over all diagram variables. */
+  /**
+   * Builds the transition relation of some moves (transition rules), over all diagram variables.
+   */
   of(moves: readonly SymbolicMove[] = []): Relation {
     const root = new Relation(this.#diagrams);
     this.count += 1;
@@ -106,8 +125,8 @@ export class Relations {
   }
 
   /**
-   * Builds the transition relation for going backward, as {@link predecessors} needs it: `from` and `to` of each move
-   * are swapped. The moves' updates to other variables aren't inverted here.
+   * Builds the transition relation for going backward, as {@link predecessors} needs it: `from` and
+   * `to` of each move are swapped. The moves' updates to other variables aren't inverted here.
    */
   reversed(moves: readonly SymbolicMove[]): Relation {
     const root = this.of();
@@ -116,8 +135,8 @@ export class Relations {
   }
 
   /**
-   * Builds one transition relation for each diagram variable, from the moves that involve this variable and none above
-   * it.
+   * Builds one transition relation for each diagram variable, from the moves that involve this
+   * variable and none above it.
    */
   byLevel(moves: readonly SymbolicMove[] = []): readonly Relation[] {
     const roots = Array.from({ length: this.#levelCount }, () => this.of());
@@ -132,7 +151,10 @@ export class Relations {
     this.add(roots[top]!, top, move);
   }
 
-  /** Adds a move (transition rule) to a relation that covers the diagram variables from position `top` down. */
+  /**
+   * Adds a move (transition rule) to a relation that covers the diagram variables from position
+   * `top` down.
+   */
   add(root: Relation, top: number, { owner, from, to, operators }: SymbolicMove): void {
     const byLevel: (VariableOperator | undefined)[] = [];
     for (const operator of operators) byLevel[operator.variable.level] = operator;
@@ -157,8 +179,8 @@ export class Relations {
   }
 
   /**
-   * Keeps relations that are built later from sharing parts with earlier ones, so that they don't use the results that
-   * were cached for the earlier ones.
+   * Keeps relations that are built later from sharing parts with earlier ones, so that they don't
+   * use the results that were cached for the earlier ones.
    */
   forgetChains(): void {
     this.identity.longer.clear();
@@ -196,8 +218,8 @@ export class Relations {
   }
 
   /**
-   * The preimage of `set`, restricted to `within`. Undoing a tick or a crash gives many unreachable states, so the
-   * restriction is applied at each variable of the diagram, and not only at the end.
+   * The preimage of `set`, restricted to `within`. Undoing a tick or a crash gives many unreachable
+   * states, so the restriction is applied at each variable of the diagram, and not only at the end.
    *
    * @param relation - From {@link reversed}, once the search has ended.
    */

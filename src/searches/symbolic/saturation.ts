@@ -5,31 +5,32 @@ import type { SymbolicMove } from './move.ts';
 import type { Branch, Relation, Relations } from './relation.ts';
 
 /**
- * Computing the steps for one new value of a diagram variable takes about as long as this many lookups in the cache of
- * the diagrams.
+ * Computing the steps for one new value of a diagram variable takes about as long as this many
+ * lookups in the cache of the diagrams.
  */
 const learningCost = 500;
 
 /**
- * One stack frame of the saturation algorithm, which recurses once for each diagram variable. An explicit stack
- * replaces the call stack, so that the saturation can pause.
+ * One stack frame of the saturation algorithm, which recurses once for each diagram variable. An
+ * explicit stack replaces the call stack, so that the saturation can pause.
  */
 class Frame {
   readonly draft: NodeDraft;
   /**
-   * The input of this stack frame: the diagram node to which it applies the transition relation `task`, before it adds
-   * all states that the result can reach.
+   * The input of this stack frame: the diagram node to which it applies the transition relation
+   * `task`, before it adds all states that the result can reach.
    */
   node = none;
   task: Relation;
   /**
-   * How many edges of the input diagram node `node` this stack frame has started to process. Once all are done, it
-   * processes each edge of the result `draft` whose child set has grown.
+   * How many edges of the input diagram node `node` this stack frame has started to process. Once
+   * all are done, it processes each edge of the result `draft` whose child set has grown.
    */
   edgeCount = 0;
   /**
-   * The variable's value on the diagram edge that is being processed. The next fields hold the edge's child, the
-   * transition relation that is applied to it, and how many alternatives of that relation have been started.
+   * The variable's value on the diagram edge that is being processed. The next fields hold the
+   * edge's child, the transition relation that is applied to it, and how many alternatives of that
+   * relation have been started.
    */
   value = 0;
   child = none;
@@ -37,8 +38,8 @@ class Frame {
   branchCount = 0;
   ownedCount = 0;
   /**
-   * The alternative of the transition relation whose result for the lower variables is being computed by the next stack
-   * frame.
+   * The alternative of the transition relation whose result for the lower variables is being
+   * computed by the next stack frame.
    */
   branch: Branch | undefined;
 
@@ -57,8 +58,8 @@ class Frame {
   }
 
   /**
-   * The next alternative of the transition relation that is enabled for the value on the current diagram edge.
-   * Undefined if none is left.
+   * The next alternative of the transition relation that is enabled for the value on the current
+   * diagram edge. Undefined if none is left.
    */
   nextBranch(): Branch | undefined {
     const { branches, owned } = this.relation;
@@ -74,8 +75,8 @@ class Frame {
   }
 
   /**
-   * Completes one alternative of the transition relation: adds an edge from the variable's new value to `below`, the
-   * result for the lower variables, to the node that is being built.
+   * Completes one alternative of the transition relation: adds an edge from the variable's new
+   * value to `below`, the result for the lower variables, to the node that is being built.
    */
   accept({ operator, to }: Branch, below: number): void {
     if (below === none) return;
@@ -85,38 +86,44 @@ class Frame {
 }
 
 /**
- * The saturation algorithm: adds all states that a set can reach, and discovers their moves (transition rules) on the
- * way.
+ * The saturation algorithm: adds all states that a set can reach, and discovers their moves
+ * (transition rules) on the way.
  *
- * A diagram node is *saturated* if its set is closed under all moves that involve only its variable and those below.
- * Each new node is saturated at once, from the bottom up. Such nodes tend to be part of the final diagram, while
- * breadth-first layers need many others.
+ * A diagram node is *saturated* if its set is closed under all moves that involve only its variable
+ * and those below. Each new node is saturated at once, from the bottom up. Such nodes tend to be
+ * part of the final diagram, while breadth-first layers need many others.
  *
- * Relations grow while results are cached for them. That is safe because only saturated nodes are used, and all their
- * moves are known.
+ * Relations grow while results are cached for them. That is safe because only saturated nodes are
+ * used, and all their moves are known.
  *
  * Source: Ciardo, Marmorstein & Siminiceanu, "Saturation Unbound", 2003.
  */
 export class Saturation {
   /**
-   * The moves (transition rules) that {@link leaveOut} has excluded from saturation. They form one transition relation
-   * for each `owner` variable, by that variable's position in the diagram.
+   * The moves (transition rules) that {@link leaveOut} has excluded from saturation. They form one
+   * transition relation for each `owner` variable, by that variable's position in the diagram.
    */
   leftOut = new Map<number, Relation>();
   readonly #diagrams: Diagrams;
   readonly #relations: Relations;
   readonly #learner: Learner;
-  /** For each diagram variable, the transition relation of the moves that involve this variable and none above it. */
+  /**
+   * For each diagram variable, the transition relation of the moves that involve this variable and
+   * none above it.
+   */
   #roots: readonly Relation[];
   #isLeftOut: (move: SymbolicMove) => boolean = () => false;
   /** How many entries of `Learner.moves` have been added to the transition relations. */
   #placedCount = 0;
-  /** The cache key for saturating a diagram node as it is, without first applying a transition relation to it. */
+  /**
+   * The cache key for saturating a diagram node as it is, without first applying a transition
+   * relation to it.
+   */
   #key: number;
   readonly #frames: readonly Frame[];
   /**
-   * The level of the decision diagram that is being processed, which is also the top of the stack `#frames`. -1 if no
-   * saturation is running.
+   * The level of the decision diagram that is being processed, which is also the top of the stack
+   * `#frames`. -1 if no saturation is running.
    */
   #level = -1;
   #result = none;
@@ -131,13 +138,14 @@ export class Saturation {
   }
 
   /**
-   * Excludes some moves (transition rules) from saturation, such as those that may leave the constraint. They are still
-   * discovered, but not taken. Call this only between saturations, and only to exclude more moves than before.
+   * Excludes some moves (transition rules) from saturation, such as those that may leave the
+   * constraint. They are still discovered, but not taken. Call this only between saturations, and
+   * only to exclude more moves than before.
    */
   leaveOut(isLeftOut: (move: SymbolicMove) => boolean): void {
     this.#isLeftOut = isLeftOut;
-    // Results that were cached before more steps were excluded are no longer valid, so rebuild all transition relations
-    // with new cache keys.
+    // Results that were cached before more steps were excluded are no longer valid, so rebuild all
+    // transition relations with new cache keys.
     this.#relations.forgetChains();
     this.#roots = this.#relations.byLevel();
     this.#key = this.#diagrams.newKeys();
@@ -154,8 +162,8 @@ export class Saturation {
   }
 
   /**
-   * Continues the saturation for about this many cache lookups. Returns the set of all states that were reached, or -1
-   * if there is more to do.
+   * Continues the saturation for about this many cache lookups. Returns the set of all states that
+   * were reached, or -1 if there is more to do.
    */
   advance(lookups: number): number {
     const diagrams = this.#diagrams;
@@ -177,13 +185,19 @@ export class Saturation {
     return this.#result;
   }
 
-  /** The nodes that the running saturation still needs, which must survive the collection of garbage. */
+  /**
+   * The nodes that the running saturation still needs, which must survive the collection of
+   * garbage.
+   */
   get nodes(): readonly number[] {
     const frames = this.#frames.slice(0, this.#level + 1);
     return frames.flatMap(({ node, child, draft }) => [node, child, ...draft.children]);
   }
 
-  /** A lower bound on the number of reachable states, from the parts of the diagram that have been built so far. */
+  /**
+   * A lower bound on the number of reachable states, from the parts of the diagram that have been
+   * built so far.
+   */
   get foundMin(): number {
     const sizeOf = ({ draft }: Frame) =>
       draft.children.reduce((sum, child) => sum + this.#diagrams.size(child), 0);
@@ -206,9 +220,9 @@ export class Saturation {
   }
 
   /**
-   * Advances a stack frame to its next diagram edge, and returns false if none is left. The frame first applies the
-   * transition relation `task` to each edge of its input node. Then it applies the steps that begin at its own variable
-   * to each edge of the result whose child set has grown.
+   * Advances a stack frame to its next diagram edge, and returns false if none is left. The frame
+   * first applies the transition relation `task` to each edge of its input node. Then it applies
+   * the steps that begin at its own variable to each edge of the result whose child set has grown.
    */
   #nextEdge(frame: Frame): boolean {
     const { edges } = this.#diagrams;

@@ -22,13 +22,14 @@ export interface SetLassoQuestion {
 }
 
 /**
- * Builds a lasso: a fair accepting cycle, with a shortest path to it. As in the plain search, the cycle is short but
- * not always shortest.
+ * Builds a lasso: a fair accepting cycle, with a shortest path to it. As in the plain search, the
+ * cycle is short but not always shortest.
  *
- * @param leading - The product states that lead to such a cycle, from `FairCycles.cycles`. It must not be empty.
+ * @param leading - The product states that lead to such a cycle, from `FairCycles.cycles`. It must
+ *   not be empty.
  *
- * Source: Clarke, Grumberg, McMillan & Zhao, "Efficient Generation of Counterexamples and Witnesses in Symbolic Model
- * Checking", DAC 1995.
+ * Source: Clarke, Grumberg, McMillan & Zhao, "Efficient Generation of Counterexamples and Witnesses
+ * in Symbolic Model Checking", DAC 1995.
  */
 export function* lassoInto(question: SetLassoQuestion, leading: number): Pausable<SlotLasso> {
   const { product, reached, paths } = question;
@@ -44,8 +45,8 @@ export function* lassoInto(question: SetLassoQuestion, leading: number): Pausabl
 }
 
 /**
- * Finds a strongly connected component of the product that contains a fair cycle. It starts at `first`, and moves on to
- * later components until one is fair as a whole.
+ * Finds a strongly connected component of the product that contains a fair cycle. It starts at
+ * `first`, and moves on to later components until one is fair as a whole.
  */
 function* componentAfter(
   { product, fair, rule }: SetLassoQuestion,
@@ -59,8 +60,8 @@ function* componentAfter(
   for (;;) {
     const after = space.keep(yield* product.reachable(left, rule.moves, pair));
     const component = space.keep(yield* product.reaching(after, rule.moves, pair));
-    // Every state in `leading` can reach a fair cycle. So a strongly connected component that no step leaves must
-    // contain one.
+    // Every state in `leading` can reach a fair cycle. So a strongly connected component that no
+    // step leaves must contain one.
     if (component === after) return component;
     const fairPart = yield* fair.cycles(product, component, rule);
     if (fairPart === component) return component;
@@ -70,9 +71,9 @@ function* componentAfter(
 }
 
 /**
- * Builds a fair accepting cycle from `entry` inside a component. It keeps going to the nearest state that accepts or
- * that satisfies the fairness of an action that the cycle still neglects, and returns to `entry` once nothing is
- * missing.
+ * Builds a fair accepting cycle from `entry` inside a component. It keeps going to the nearest
+ * state that accepts or that satisfies the fairness of an action that the cycle still neglects, and
+ * returns to `entry` once nothing is missing.
  */
 function* cycleThrough(
   question: SetLassoQuestion,
@@ -117,8 +118,8 @@ function* cycleThrough(
 }
 
 /**
- * A shortest path of at least one step from `from` to `goal` inside a strongly connected component. The result omits
- * `from`.
+ * A shortest path of at least one step from `from` to `goal` inside a strongly connected component.
+ * The result omits `from`.
  */
 function* pathInside(
   { product, rule: { moves } }: SetLassoQuestion,
@@ -152,8 +153,8 @@ function* pathInside(
 }
 
 /**
- * Removes needless loops from a lasso. It uses the plain search's `withoutLoops`, on a graph that has only the lasso's
- * states.
+ * Removes needless loops from a lasso. It uses the plain search's `withoutLoops`, on a graph that
+ * has only the lasso's states.
  */
 function shortened(
   { product, property, fair, rule }: SetLassoQuestion,

@@ -18,7 +18,9 @@ import { lassoInto } from './set-lasso.ts';
 import { SetProduct, type Visit } from './set-product.ts';
 import type { StateSpace } from './state-space.ts';
 
-/** The result for one liveness property. The property holds if both `trace` and `why` are absent. */
+/**
+ * The result for one liveness property. The property holds if both `trace` and `why` are absent.
+ */
 export interface LivenessFinding {
   readonly trace?: Trace | undefined;
   /** Why the property is undecided, if it is. */
@@ -27,8 +29,8 @@ export interface LivenessFinding {
 }
 
 /**
- * The product states in which a violating behavior can end. Without `rule`, it stutters there forever. With `rule`,
- * these states lead to a cycle of the kind that `rule` describes.
+ * The product states in which a violating behavior can end. Without `rule`, it stutters there
+ * forever. With `rule`, these states lead to a cycle of the kind that `rule` describes.
  */
 interface Ends {
   readonly pairs: number;
@@ -36,18 +38,20 @@ interface Ends {
 }
 
 /**
- * Decides liveness properties on a fully explored state space. It works like `LivenessCheck`, but on sets of states.
+ * Decides liveness properties on a fully explored state space. It works like `LivenessCheck`, but
+ * on sets of states.
  */
 export class SetLiveness {
   /**
-   * The number of iterations that the search for fair cycles has begun for the current property, for progress reports.
+   * The number of iterations that the search for fair cycles has begun for the current property,
+   * for progress reports.
    */
   round = 0;
   readonly #space: StateSpace;
   readonly #findings: Findings;
   /**
-   * The searches for fair cycles, by their fairness as JSON, so that properties with the same fairness share their
-   * transition relations.
+   * The searches for fair cycles, by their fairness as JSON, so that properties with the same
+   * fairness share their transition relations.
    */
   readonly #cycles = new Map<string, FairCycles>();
   readonly #hasBehavior = new Map<FairCycles, boolean>();
@@ -101,8 +105,8 @@ export class SetLiveness {
   }
 
   /**
-   * Finds a fair behavior that violates the property. With a constraint, also a path that violates it however it
-   * continues.
+   * Finds a fair behavior that violates the property. With a constraint, also a path that violates
+   * it however it continues.
    */
   *#violation(
     question: {
@@ -131,8 +135,8 @@ export class SetLiveness {
   }
 
   /**
-   * Finds the product states in `within` in which a fair, accepted behavior can end, by stuttering or in a cycle.
-   * Undefined if there are none.
+   * Finds the product states in `within` in which a fair, accepted behavior can end, by stuttering
+   * or in a cycle. Undefined if there are none.
    */
   *#ends(product: SetProduct, fair: FairCycles, within: number): Pausable<Ends | undefined> {
     const stops = yield* fair.stops(product, this.#space.keep(within));
@@ -145,8 +149,8 @@ export class SetLiveness {
   }
 
   /**
-   * Decides a property that no behavior within the constraint violates, and finds out whether the constraint has cut
-   * off runs that were still waiting for the goal.
+   * Decides a property that no behavior within the constraint violates, and finds out whether the
+   * constraint has cut off runs that were still waiting for the goal.
    */
   *#decideInBounds(
     product: SetProduct,
@@ -173,8 +177,8 @@ export class SetLiveness {
   }
 
   /**
-   * Finds the shortest behavior that waits for its goal and can't reach it within the constraint, as `findCutOffWaits`
-   * does for the plain search.
+   * Finds the shortest behavior that waits for its goal and can't reach it within the constraint,
+   * as `findCutOffWaits` does for the plain search.
    */
   *#cutOff(product: SetProduct, reached: number): Pausable<CutOff> {
     const space = this.#space;
@@ -199,8 +203,8 @@ export class SetLiveness {
   }
 
   /**
-   * The length of the shortest path from a state out of the constraint, including the step that leaves it. Undefined if
-   * no path leaves it.
+   * The length of the shortest path from a state out of the constraint, including the step that
+   * leaves it. Undefined if no path leaves it.
    */
   *#stepsToBounds(start: number): Pausable<number | undefined> {
     const space = this.#space;

@@ -22,8 +22,9 @@ export interface Selected {
 type Outcome = 'true' | 'false' | 'error';
 
 /**
- * A set of states, reduced to what the predicate can see, for which its result is still unknown. `earlier` lists what
- * an earlier call of the predicate has read. All these states agree on the first `agreedCount` of those reads.
+ * A set of states, reduced to what the predicate can see, for which its result is still unknown.
+ * `earlier` lists what an earlier call of the predicate has read. All these states agree on the
+ * first `agreedCount` of those reads.
  */
 interface OpenPart {
   readonly part: number;
@@ -31,25 +32,32 @@ interface OpenPart {
   readonly agreedCount: number;
 }
 
-/** One call of the user's predicate, on one state that stands for a set of states whose result is still unknown. */
+/**
+ * One call of the user's predicate, on one state that stands for a set of states whose result is
+ * still unknown.
+ */
 interface Run {
   readonly open: OpenPart;
   readonly tuple: readonly number[];
   readonly states: readonly [number[], number[]];
   readonly slots: readonly Int32Array[];
-  /** What the predicate has read from the state in this call, in order. Its result depends only on these values. */
+  /**
+   * What the predicate has read from the state in this call, in order. Its result depends only on
+   * these values.
+   */
   readonly path: Sum[];
   /**
-   * The states that would so far give the predicate the same values as the state on which it is called: they agree on
-   * the first `agreedCount` reads in `path`. They are reduced to what the predicate can see. States that differ in one
-   * of these reads have moved to `splitOff`.
+   * The states that would so far give the predicate the same values as the state on which it is
+   * called: they agree on the first `agreedCount` reads in `path`. They are reduced to what the
+   * predicate can see. States that differ in one of these reads have moved to `splitOff`.
    */
   part: number;
   agreedCount: number;
   readonly splitOff: OpenPart[];
   tested: Tested | undefined;
   /**
-   * An error of the search itself, such as a lack of memory. It is kept here because the user's predicate may catch it.
+   * An error of the search itself, such as a lack of memory. It is kept here because the user's
+   * predicate may catch it.
    */
   abort: Error | undefined;
 }
@@ -59,15 +67,15 @@ interface Tested {
   readonly level: number;
   readonly side: 0 | 1;
   /**
-   * If set, the callback of `view.count` sees the process with this value of its diagram variable, instead of its value
-   * in the state on which the predicate was called.
+   * If set, the callback of `view.count` sees the process with this value of its diagram variable,
+   * instead of its value in the state on which the predicate was called.
    */
   readonly substitute: number | undefined;
   /** What the callback of `view.count` has read about the process that it is testing. */
   readonly asked: Reading[];
   /**
-   * Whether the callback of `view.count` was aborted, because it was about to see a combination of values that may be
-   * unreachable.
+   * Whether the callback of `view.count` was aborted, because it was about to see a combination of
+   * values that may be unreachable.
    */
   isAbandoned: boolean;
 }
@@ -78,17 +86,18 @@ const runsPerSlice = 200;
 /**
  * Evaluates a user's predicate on a whole set of states or steps.
  *
- * The predicate is opaque, but its result depends only on what it reads, such as "has participant 1 committed?". So it
- * is called on one member of the set, and the result stands for all states in which these reads give the same values.
- * The other states are split off, read by read, and treated in the same way. This happens on a `Quotient`, the set
- * reduced to the known reads, which is rebuilt whenever the predicate reads something new.
+ * The predicate is opaque, but its result depends only on what it reads, such as "has participant 1
+ * committed?". So it is called on one member of the set, and the result stands for all states in
+ * which these reads give the same values. The other states are split off, read by read, and treated
+ * in the same way. This happens on a `Quotient`, the set reduced to the known reads, which is
+ * rebuilt whenever the predicate reads something new.
  *
- * The predicate only ever sees values from a member of the set: in other states, it might throw an error or never
- * return.
+ * The predicate only ever sees values from a member of the set: in other states, it might throw an
+ * error or never return.
  *
- * Cost: one call for each sequence of values that the predicate reads in some state. That is few for `every` and
- * `some`, which stop early, and exponentially many for a predicate that reads all processes first. `view.count` is a
- * single read.
+ * Cost: one call for each sequence of values that the predicate reads in some state. That is few
+ * for `every` and `some`, which stop early, and exponentially many for a predicate that reads all
+ * processes first. `view.count` is a single read.
  */
 export class SetPredicate {
   /** How often the user's predicate has been called. */
@@ -100,22 +109,22 @@ export class SetPredicate {
   readonly #questions = new Map<string, readonly Reading[]>();
   #quotient: Quotient;
   /**
-   * The keys of the reads that the predicate first made after `#quotient` was built. That reduced set doesn't
-   * distinguish their results yet.
+   * The keys of the reads that the predicate first made after `#quotient` was built. That reduced
+   * set doesn't distinguish their results yet.
    */
   readonly #newQuestions = new Set<string>();
   #isTooCoarse = false;
   #countsAtOnce: boolean;
   /**
-   * The states, as reduced by `#quotient`, for which the predicate is known to be true, false or an error. They are
-   * forgotten when garbage is collected.
+   * The states, as reduced by `#quotient`, for which the predicate is known to be true, false or an
+   * error. They are forgotten when garbage is collected.
    */
   #known = nothingKnown();
   #collections = 0;
 
   /**
-   * @param code - The user's function that `examine` calls. Its source text tells whether it may write to outer
-   *   variables, in which case `view.count` has to test the processes one by one.
+   * @param code - The user's function that `examine` calls. Its source text tells whether it may
+   *   write to outer variables, in which case `view.count` has to test the processes one by one.
    */
   constructor(manager: DiagramManager, examine: Examine, code: unknown) {
     this.#countsAtOnce = !mayDefineWriter(code);
@@ -124,22 +133,26 @@ export class SetPredicate {
     this.#quotient = new Quotient(manager, []);
   }
 
-  /** How many different things the predicate has read so far, such as whether participant 1 has committed. */
+  /**
+   * How many different things the predicate has read so far, such as whether participant 1 has
+   * committed.
+   */
   get questionCount(): number {
     return this.#questions.size;
   }
 
   /**
-   * Makes a function that tells whether a move (transition rule) may change the predicate's result for a state that has
-   * been evaluated.
+   * Makes a function that tells whether a move (transition rule) may change the predicate's result
+   * for a state that has been evaluated.
    */
   changeTest(isExplored: boolean): (move: SymbolicMove) => boolean {
     return this.#quotient.changeTest(isExplored);
   }
 
   /**
-   * The states of `set` in which the predicate returns `result`. For a predicate on steps, pass `moves`. The result is
-   * then the states in which one of these moves makes a change for which the predicate returns `result`.
+   * The states of `set` in which the predicate returns `result`. For a predicate on steps, pass
+   * `moves`. The result is then the states in which one of these moves makes a change for which the
+   * predicate returns `result`.
    */
   *select(set: number, result: boolean, moves?: readonly SymbolicMove[]): Pausable<Selected> {
     if (set === none) return { found: none, failed: none };
@@ -163,8 +176,9 @@ export class SetPredicate {
   }
 
   /**
-   * Announces what the user's predicate is likely to read, because it has read that in another search. Otherwise,
-   * `#quotient`, which reduces states to what the predicate reads, has to be rebuilt as these reads turn up.
+   * Announces what the user's predicate is likely to read, because it has read that in another
+   * search. Otherwise, `#quotient`, which reduces states to what the predicate reads, has to be
+   * rebuilt as these reads turn up.
    */
   expect(questions: ReadonlyMap<string, SlotQuestion>): void {
     for (const [key, question] of questions) this.#readingsOf(key, question);
@@ -186,8 +200,8 @@ export class SetPredicate {
   }
 
   /**
-   * Evaluates the predicate on a set that is reduced to what the predicate is known to read. Returns false if the
-   * predicate has read something new, so that the reduction must be redone.
+   * Evaluates the predicate on a set that is reduced to what the predicate is known to read.
+   * Returns false if the predicate has read something new, so that the reduction must be redone.
    */
   *#evaluate(set: number, steps: Relation | undefined, endsAtTrue: boolean): Pausable<boolean> {
     const { diagrams, encoding } = this.#manager;
@@ -225,8 +239,8 @@ export class SetPredicate {
   }
 
   /**
-   * Splits off the states in which this call of the predicate would have read a different value, and returns the
-   * remaining ones. The call's result is valid for all of those.
+   * Splits off the states in which this call of the predicate would have read a different value,
+   * and returns the remaining ones. The call's result is valid for all of those.
    */
   #narrow(run: Run): number {
     const { open, path, tuple } = run;
@@ -283,21 +297,23 @@ export class SetPredicate {
   }
 
   /**
-   * The values that a process's diagram variable can have in the states that agree with everything that this call of
-   * the predicate has read so far. Values that the predicate can't tell apart are listed once.
+   * The values that a process's diagram variable can have in the states that agree with everything
+   * that this call of the predicate has read so far. Values that the predicate can't tell apart are
+   * listed once.
    */
   #classesOf(run: Run, { level, side }: Pick<Tested, 'level' | 'side'>): ReadonlySet<number> {
     return this.#quotient.classesIn(this.#narrow(run), level, side);
   }
 
   /**
-   * Treats `view.count` as a single read, by calling its callback for each process in each of its possible local states
-   * that the predicate can tell apart. Undefined if the processes have to be counted one by one.
+   * Treats `view.count` as a single read, by calling its callback for each process in each of its
+   * possible local states that the predicate can tell apart. Undefined if the processes have to be
+   * counted one by one.
    */
   #count(run: Run, { side, slots, passes, test: code }: Counting): number | undefined {
     if (!this.#countsAtOnce || run.tested !== undefined || this.#isTooCoarse) return undefined;
-    // If the callback of `view.count` writes to outer variables, the predicate may depend on more than the count. The
-    // count then can't be treated as a single read.
+    // If the callback of `view.count` writes to outer variables, the predicate may depend on more
+    // than the count. The count then can't be treated as a single read.
     if (mayWriteOutside(code)) return undefined;
     const processes = slots.map((slot) => this.#manager.encoding.variableOf(slot));
     const test = (process: Variable, substitute?: number) =>
@@ -311,8 +327,9 @@ export class SetPredicate {
         const classes = this.#classesOf(run, { level, side });
         const { part } = run;
         for (const value of classes) {
-          // The callback of `view.count` may have read more of the state while it ran on another value of this process.
-          // That narrows the set of states under test, so this value may no longer occur in them.
+          // The callback of `view.count` may have read more of the state while it ran on another
+          // value of this process. That narrows the set of states under test, so this value may no
+          // longer occur in them.
           const occurs = run.part === part || this.#classesOf(run, { level, side }).has(value);
           if (occurs) results.set(value, test(process, value));
         }
@@ -322,16 +339,16 @@ export class SetPredicate {
       return total;
     } catch (error) {
       if (endsRun(error)) throw error;
-      // The callback of `view.count` throws only in some states, which a count can't express. So the processes are
-      // counted one by one.
+      // The callback of `view.count` throws only in some states, which a count can't express. So
+      // the processes are counted one by one.
       this.#countOneByOne();
       return undefined;
     }
   }
 
   /**
-   * Calls the callback of `view.count` for one process, with `substitute` as the value of the process's diagram
-   * variable if that is given. Returns 1 if the process passes, and otherwise 0.
+   * Calls the callback of `view.count` for one process, with `substitute` as the value of the
+   * process's diagram variable if that is given. Returns 1 if the process passes, and otherwise 0.
    */
   #test(
     run: Run,
@@ -352,9 +369,9 @@ export class SetPredicate {
     try {
       const { propertyValues } = encoding.slots;
       const { result, askedCount } = attempt();
-      // Run the callback of `view.count` again, to detect whether it memoizes its results, lists the keys of an object,
-      // or compares objects with constants by identity. The count then can't be treated as a single read, and the
-      // processes are counted one by one.
+      // Run the callback of `view.count` again, to detect whether it memoizes its results, lists
+      // the keys of an object, or compares objects with constants by identity. The count then can't
+      // be treated as a single read, and the processes are counted one by one.
       const order = propertyValues.hasOrder ? new Reordering({}) : undefined;
       const again = attempt({ order, constants: propertyValues.constants.asCopies });
       const isUnreliable =
@@ -362,8 +379,9 @@ export class SetPredicate {
       if (isUnreliable && !tested.isAbandoned) this.#countOneByOne();
       return result;
     } catch (error) {
-      // If the callback of `view.count` was aborted, its result isn't needed: either the value `substitute` doesn't
-      // occur in the states under test, or the callback has read something new and the evaluation starts again.
+      // If the callback of `view.count` was aborted, its result isn't needed: either the value
+      // `substitute` doesn't occur in the states under test, or the callback has read something new
+      // and the evaluation starts again.
       if (tested.isAbandoned) return 0;
       throw error;
     } finally {
@@ -396,8 +414,8 @@ function nothingKnown(): Record<Outcome, number> {
 }
 
 /**
- * Wraps a function so that it returns a small number for each different result. The function is called once for each
- * value.
+ * Wraps a function so that it returns a small number for each different result. The function is
+ * called once for each value.
  */
 function numbered(answerFor: SlotQuestion['answerFor']): (value: number) => number {
   const numbers = new Map<string | number, number>();

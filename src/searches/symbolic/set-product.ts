@@ -8,8 +8,8 @@ import { anyState } from './relation.ts';
 import type { StateSpace } from './state-space.ts';
 
 /**
- * One state on a path through the product of the system and a property's automaton. `pair` is the set that contains
- * only this product state, and `slots` is its system state in array form.
+ * One state on a path through the product of the system and a property's automaton. `pair` is the
+ * set that contains only this product state, and `slots` is its system state in array form.
  */
 export interface Visit {
   readonly pair: number;
@@ -19,16 +19,17 @@ export interface Visit {
 }
 
 /**
- * The product of the system and a Büchi automaton. A state of the product is a *pair* of a *location* (a state of the
- * automaton) and the system state that the automaton has read last. A set of pairs is a diagram with the location as
- * one more variable on top, so all operations on sets work on it. Without an automaton, there is only one location.
+ * The product of the system and a Büchi automaton. A state of the product is a *pair* of a
+ * *location* (a state of the automaton) and the system state that the automaton has read last. A
+ * set of pairs is a diagram with the location as one more variable on top, so all operations on
+ * sets work on it. Without an automaton, there is only one location.
  */
 export class SetProduct {
   readonly space: StateSpace;
   readonly automaton: Buchi;
   /**
-   * For each two states of the automaton, the system states on which it goes from the first to the second, or
-   * `anyState`.
+   * For each two states of the automaton, the system states on which it goes from the first to the
+   * second, or `anyState`.
    */
   readonly #guards: readonly (readonly number[])[];
 
@@ -51,8 +52,8 @@ export class SetProduct {
   }
 
   /**
-   * The initial states of the product: each initial system state, paired with the automaton states that the automaton
-   * reaches by reading it.
+   * The initial states of the product: each initial system state, paired with the automaton states
+   * that the automaton reaches by reading it.
    */
   get initial(): number {
     const { initial } = this.automaton;
@@ -62,8 +63,8 @@ export class SetProduct {
   }
 
   /**
-   * Builds a set of product states from the system states that `statesAt` gives for each state (location) of the
-   * automaton.
+   * Builds a set of product states from the system states that `statesAt` gives for each state
+   * (location) of the automaton.
    */
   pairs(statesAt: (location: number) => number): number {
     const { diagrams } = this.space.manager;
@@ -73,7 +74,10 @@ export class SetProduct {
     return diagrams.make(base);
   }
 
-  /** The system states that a set of product states pairs with one state (location) of the automaton. */
+  /**
+   * The system states that a set of product states pairs with one state (location) of the
+   * automaton.
+   */
   at(pairs: number, location: number): number {
     return this.space.manager.diagrams.child(pairs, location);
   }
@@ -84,8 +88,8 @@ export class SetProduct {
   }
 
   /**
-   * Filters a set of product states: `select` gets the system states that are paired with each state (location) of the
-   * automaton, and returns those to keep.
+   * Filters a set of product states: `select` gets the system states that are paired with each
+   * state (location) of the automaton, and returns those to keep.
    */
   where(pairs: number, select: (states: number, location: number) => number): number {
     return this.space.manager.diagrams.mapped(pairs, (location, states) =>
@@ -100,15 +104,17 @@ export class SetProduct {
     );
   }
 
-  /** The system states among `states` on which the automaton can go from its state `from` to `to`. */
+  /**
+   * The system states among `states` on which the automaton can go from its state `from` to `to`.
+   */
   read(states: number, from: number, to: number): number {
     const guard = this.#guards[from]![to]!;
     return guard === anyState ? states : this.space.manager.diagrams.intersection(states, guard);
   }
 
   /**
-   * The system states that the property's automaton can read in its state `from`, such that its next state and that
-   * system state form a pair in `target`.
+   * The system states that the property's automaton can read in its state `from`, such that its
+   * next state and that system state form a pair in `target`.
    */
   entering(from: number, target: number): number {
     return this.#union([...this.#guards.keys()], (to) => this.read(this.at(target, to), from, to));
@@ -139,15 +145,15 @@ export class SetProduct {
   }
 
   /**
-   * Backward reachability in the product: the states of `within` that can reach its subset `target` without leaving
-   * `within`.
+   * Backward reachability in the product: the states of `within` that can reach its subset `target`
+   * without leaving `within`.
    */
   *reaching(within: number, moves: MoveSet, target: number): Pausable<number> {
     const { diagrams, closures } = this.space.manager;
     for (let found = target; ;) {
       const closed: number[] = [];
-      // `closures` handles the steps in which the automaton stays in its state. The steps that change the automaton's
-      // state follow below.
+      // `closures` handles the steps in which the automaton stays in its state. The steps that
+      // change the automaton's state follow below.
       for (const location of this.#guards.keys()) {
         const [most, known] = [within, found].map((set) =>
           this.read(this.at(set, location), location, location),
@@ -167,8 +173,8 @@ export class SetProduct {
   }
 
   /**
-   * Forward reachability in the product: the states of `within` that its subset `start` can reach without leaving
-   * `within`.
+   * Forward reachability in the product: the states of `within` that its subset `start` can reach
+   * without leaving `within`.
    */
   *reachable(within: number, moves: MoveSet, start: number): Pausable<number> {
     const { diagrams, closures } = this.space.manager;
@@ -192,8 +198,9 @@ export class SetProduct {
   }
 
   /**
-   * Whether a set of product states has only one state of the property's automaton, and the automaton can stay there on
-   * reading any system state of the set. A search inside the set can then ignore the automaton.
+   * Whether a set of product states has only one state of the property's automaton, and the
+   * automaton can stay there on reading any system state of the set. A search inside the set can
+   * then ignore the automaton.
    */
   #isOneLocation(pairs: number): boolean {
     const locations = [...this.#guards.keys()].filter(
@@ -209,8 +216,8 @@ export class SetProduct {
     const { reached, steps, manager } = this.space;
     const { diagrams } = manager;
     const locations = [...this.#guards.keys()];
-    // Most automata can stay in their initial state whatever they read. That automaton state is then paired with every
-    // reached system state, so these pairs need no search.
+    // Most automata can stay in their initial state whatever they read. That automaton state is
+    // then paired with every reached system state, so these pairs need no search.
     const waiting = this.automaton.initial.filter(
       (location) => this.#guards[location]![location] === anyState,
     );
@@ -231,7 +238,10 @@ export class SetProduct {
     return { pair: diagrams.single(tuple), slots: encoding.slotsOf(tuple.slice(1)), action: -1 };
   }
 
-  /** Finds a step of the compiled system that leads from a product state into `target`, and that `isWanted` accepts. */
+  /**
+   * Finds a step of the compiled system that leads from a product state into `target`, and that
+   * `isWanted` accepts.
+   */
   stepInto(
     target: number,
     { pair, slots }: Visit,

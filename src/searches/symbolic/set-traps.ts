@@ -24,15 +24,19 @@ export interface SetTrapQuestion {
   readonly goal: number;
 }
 
-/** Finding the path to one state takes about as long as expanding this many states in the search for the goal. */
+/**
+ * Finding the path to one state takes about as long as expanding this many states in the search for
+ * the goal.
+ */
 const pathCost = 100;
 
 const tooMany =
   'the symbolic search has too many states that can reach the goal only by leaving the bounds';
 
 /**
- * Decides an `alwaysReachable` property (`AG EF goal`) on sets, as `findGoalTrap` does on single states. If no state is
- * outside the constraint, one backward reachability search from the goal is enough.
+ * Decides an `alwaysReachable` property (`AG EF goal`) on sets, as `findGoalTrap` does on single
+ * states. If no state is outside the constraint, one backward reachability search from the goal is
+ * enough.
  */
 export function* findSetTrap(question: SetTrapQuestion): Pausable<TrapFinding> {
   const { space, goal } = question;
@@ -43,8 +47,8 @@ export function* findSetTrap(question: SetTrapQuestion): Pausable<TrapFinding> {
 }
 
 /**
- * Checks suspected traps one at a time, by searching beyond the constraint. If a state reaches the goal there, no state
- * that leads to it is a trap either.
+ * Checks suspected traps one at a time, by searching beyond the constraint. If a state reaches the
+ * goal there, no state that leads to it is a trap either.
  *
  * @param lost - The states that can't reach the goal within the constraint.
  */
@@ -52,7 +56,8 @@ function* findBeyondBounds(question: SetTrapQuestion, lost: number): Pausable<Tr
   const { space, name, property } = question;
   const { diagrams, encoding } = space.manager;
   const certain = space.keep(yield* notLeading(space, lost, space.border));
-  // This search gets a separate system, because its steps beyond the constraint must not count toward coverage.
+  // This search gets a separate system, because its steps beyond the constraint must not count
+  // toward coverage.
   const system = new System(encoding.slots.model);
   const search = goalSearchOf(system, name, property);
   let left = lost;
@@ -71,9 +76,9 @@ function* findBeyondBounds(question: SetTrapQuestion, lost: number): Pausable<Tr
     if (part.value === 'reached') left = yield* notLeading(space, left, end);
     return { trace, outcome: part.value };
   }
-  // First search for the goal from the states that have a step out of the constraint. If such a state reaches the goal,
-  // that also clears the many states that lead to it. At the first failure, go on to the loop below, which looks for
-  // the nearest trap.
+  // First search for the goal from the states that have a step out of the constraint. If such a
+  // state reaches the goal, that also clears the many states that lead to it. At the first failure,
+  // go on to the loop below, which looks for the nearest trap.
   while (spent() < expansionsMax) {
     const border = diagrams.intersection(left, space.border);
     if (border === none) break;
@@ -87,8 +92,8 @@ function* findBeyondBounds(question: SetTrapQuestion, lost: number): Pausable<Tr
     else if (outcome === 'not found') open = { why: whyUndecided[outcome], suspect: trace };
     else if (left !== none && spent() > limit) open = { why: tooMany };
   }
-  // The nearest suspected trap may have stayed undecided. If a farther state is certainly a trap, report that one
-  // instead.
+  // The nearest suspected trap may have stayed undecided. If a farther state is certainly a trap,
+  // report that one instead.
   return certain === none ? (open ?? {}) : { trace: (yield* nearestIn(question, certain)).trace };
 }
 
@@ -104,7 +109,8 @@ function* notLeading(
 }
 
 /**
- * A shortest trace from an initial state into a given set of states. `end` is the set that holds only its last state.
+ * A shortest trace from an initial state into a given set of states. `end` is the set that holds
+ * only its last state.
  */
 interface Nearest {
   readonly trace: Trace;

@@ -6,27 +6,28 @@ import type { StateSpace } from './state-space.ts';
 import { ValueGraph } from './value-graph.ts';
 
 /**
- * The position of the automaton's state in a diagram of product states: above the system's first variable, which is at
- * position 0.
+ * The position of the automaton's state in a diagram of product states: above the system's first
+ * variable, which is at position 0.
  */
 const locationLevel = -1;
 
 /**
  * Finds shortest paths from the initial states, after a search.
  *
- * Saturation doesn't know distances, and breadth-first layers are many times larger than the diagram of all reachable
- * states. So this is an A* search on sets, backward from the goal. Each step is attributed to one diagram variable,
- * such as that of the process that acts. So a state is at least as far from the start as the sum of the steps that each
- * variable needs to get its value. Only the states that can lie on a shortest path according to this bound are
- * expanded.
+ * Saturation doesn't know distances, and breadth-first layers are many times larger than the
+ * diagram of all reachable states. So this is an A* search on sets, backward from the goal. Each
+ * step is attributed to one diagram variable, such as that of the process that acts. So a state is
+ * at least as far from the start as the sum of the steps that each variable needs to get its value.
+ * Only the states that can lie on a shortest path according to this bound are expanded.
  *
  * Source: Edelkamp & Reffel, "OBDDs in Heuristic Search", 1998.
  */
 export class ShortestPaths {
   readonly #space: StateSpace;
   /**
-   * For each diagram variable and value, the fewest steps attributed to that variable (such as a process's own steps)
-   * that lead from an initial value to this one. The sum over all variables is the heuristic of the A* search.
+   * For each diagram variable and value, the fewest steps attributed to that variable (such as a
+   * process's own steps) that lead from an initial value to this one. The sum over all variables is
+   * the heuristic of the A* search.
    */
   readonly #distances: readonly (readonly number[])[];
   readonly #key: number;
@@ -45,8 +46,8 @@ export class ShortestPaths {
   }
 
   /**
-   * A shortest path from an initial state to a state in `goal`, as a list of states in array form. It may collect
-   * garbage.
+   * A shortest path from an initial state to a state in `goal`, as a list of states in array form.
+   * It may collect garbage.
    */
   *to(goal: number): Pausable<Int32Array[]> {
     const product = new SetProduct(this.#space);
@@ -60,7 +61,8 @@ export class ShortestPaths {
   }
 
   /**
-   * A shortest path in the product from an initial state to a state in `goal`. It may collect garbage.
+   * A shortest path in the product from an initial state to a state in `goal`. It may collect
+   * garbage.
    *
    * @param within - The product states that behaviors reach.
    */
@@ -68,7 +70,8 @@ export class ShortestPaths {
     const space = this.#space;
     const { diagrams } = space.manager;
     const before = (pairs: number) => product.predecessors(within, space.steps, pairs);
-    // `open` and `layers` hold the unexpanded and the expanded states, by their number of steps to the goal.
+    // `open` and `layers` hold the unexpanded and the expanded states, by their number of steps to
+    // the goal.
     const open = [goal];
     const layers: number[] = [];
     let closed = none;
@@ -95,8 +98,9 @@ export class ShortestPaths {
   }
 
   /**
-   * Greedily follows one path from `set` back to an initial state, in at most `stepsMax` steps. All shorter paths are
-   * ruled out by now, so a success ends the search without trying other orders of the same steps.
+   * Greedily follows one path from `set` back to an initial state, in at most `stepsMax` steps. All
+   * shorter paths are ruled out by now, so a success ends the search without trying other orders of
+   * the same steps.
    *
    * @returns The states of the path, each as a set, or undefined at a dead end.
    */
@@ -121,8 +125,8 @@ export class ShortestPaths {
   }
 
   /**
-   * A lower bound on the steps from an initial state to any state in the diagram `node`. It only counts the steps that
-   * the variables from `level` down need to get their values.
+   * A lower bound on the steps from an initial state to any state in the diagram `node`. It only
+   * counts the steps that the variables from `level` down need to get their values.
    */
   #least(node: number, level: number): number {
     if (node === unit) return 0;
@@ -137,8 +141,8 @@ export class ShortestPaths {
   }
 
   /**
-   * The states in the diagram `node` that may be at most `steps` steps from an initial state, judged by the steps that
-   * the variables from `level` down need to get their values.
+   * The states in the diagram `node` that may be at most `steps` steps from an initial state,
+   * judged by the steps that the variables from `level` down need to get their values.
    */
   #within(node: number, level: number, steps: number): number {
     if (node === none || steps < this.#least(node, level)) return none;
@@ -154,8 +158,8 @@ export class ShortestPaths {
 }
 
 /**
- * Builds a real path that visits one state of each set in `layers`. The sets come from a backward search, so the path
- * starts in the last one, which holds an initial state, and ends in the first.
+ * Builds a real path that visits one state of each set in `layers`. The sets come from a backward
+ * search, so the path starts in the last one, which holds an initial state, and ends in the first.
  */
 function pathThrough(product: SetProduct, layers: readonly number[]): Visit[] {
   const path = [product.first(layers.at(-1)!)];

@@ -16,8 +16,8 @@ import type { Variable } from './variables.ts';
 import { constraintOf } from '../../engine/system/time/horizon.ts';
 
 /**
- * The bytes of heap for each move (transition rule), transition relation and message that the search has stored.
- * Measured for models with small and with large contexts.
+ * The bytes of heap for each move (transition rule), transition relation and message that the
+ * search has stored. Measured for models with small and with large contexts.
  */
 const bytesPer = { move: 350, relation: 500, message: 6 };
 
@@ -28,15 +28,18 @@ export class StateSpace {
   /** The reachable states within the constraint. */
   reached = none;
   /**
-   * The initial states and the successors of `reached` that violate the constraint. Properties are checked in them, but
-   * they aren't expanded.
+   * The initial states and the successors of `reached` that violate the constraint. Properties are
+   * checked in them, but they aren't expanded.
    */
   outside = none;
   /** The states for which the constraint throws an error. */
   failed = none;
   /** The deadlocked states that have been found. */
   deadlocks = none;
-  /** The moves (transition rules) that the reached states enable. Empty until {@link explore} has ended. */
+  /**
+   * The moves (transition rules) that the reached states enable. Empty until {@link explore} has
+   * ended.
+   */
   steps: MoveSet;
   readonly constraint: SetPredicate | undefined;
   readonly #learner: Learner;
@@ -67,14 +70,17 @@ export class StateSpace {
   }
 
   /**
-   * All moves (transition rules) found so far. The search for deadlocks also adds those of states outside the
-   * constraint.
+   * All moves (transition rules) found so far. The search for deadlocks also adds those of states
+   * outside the constraint.
    */
   get moves(): readonly SymbolicMove[] {
     return this.#learner.moves;
   }
 
-  /** The states in which safety properties are checked: the reached ones, and those just outside the constraint. */
+  /**
+   * The states in which safety properties are checked: the reached ones, and those just outside the
+   * constraint.
+   */
   get checked(): number {
     return this.manager.diagrams.union(this.reached, this.outside);
   }
@@ -111,8 +117,8 @@ export class StateSpace {
   }
 
   /**
-   * An estimate of the memory for local steps, moves (transition rules) and transition relations, which JavaScript
-   * can't measure.
+   * An estimate of the memory for local steps, moves (transition rules) and transition relations,
+   * which JavaScript can't measure.
    */
   get objectBytes(): number {
     const { encoding, relations } = this.manager;
@@ -126,7 +132,10 @@ export class StateSpace {
     );
   }
 
-  /** Protects a set from the collection of garbage until {@link release} is called, and returns that set. */
+  /**
+   * Protects a set from the collection of garbage until {@link release} is called, and returns that
+   * set.
+   */
   keep(set: number): number {
     this.#kept.add(set);
     return set;
@@ -137,8 +146,8 @@ export class StateSpace {
   }
 
   /**
-   * Frees unused nodes if enough garbage has built up. All sets become invalid, except the fields of this class, those
-   * protected by {@link keep}, and the arguments.
+   * Frees unused nodes if enough garbage has built up. All sets become invalid, except the fields
+   * of this class, those protected by {@link keep}, and the arguments.
    */
   collectGarbage(...kept: readonly number[]): void {
     const { diagrams } = this.manager;
@@ -158,9 +167,9 @@ export class StateSpace {
   }
 
   /**
-   * Finds all reachable states. With a constraint, saturation, which applies steps until no new state appears, only
-   * gets the steps that can't affect the constraint. The others are taken one step at a time, and the constraint is
-   * evaluated after each step.
+   * Finds all reachable states. With a constraint, saturation, which applies steps until no new
+   * state appears, only gets the steps that can't affect the constraint. The others are taken one
+   * step at a time, and the constraint is evaluated after each step.
    */
   *explore(): Pausable<void> {
     const { constraint } = this;
@@ -180,8 +189,9 @@ export class StateSpace {
   }
 
   /**
-   * Evaluates the constraint on new states. Adds those that satisfy it to `reached`, with all states that they reach by
-   * steps that can't affect the constraint. Returns whether any state was added.
+   * Evaluates the constraint on new states. Adds those that satisfy it to `reached`, with all
+   * states that they reach by steps that can't affect the constraint. Returns whether any state was
+   * added.
    */
   *#admit(states: number, constraint: SetPredicate): Pausable<boolean> {
     const { diagrams } = this.manager;
@@ -225,8 +235,8 @@ export class StateSpace {
   }
 
   /**
-   * Adds the deadlocked states just outside the constraint. As in the plain search, an error in a step from there is
-   * ignored.
+   * Adds the deadlocked states just outside the constraint. As in the plain search, an error in a
+   * step from there is ignored.
    */
   *findDeadlocksOutside(): Pausable<void> {
     this.#ignoresErrors = true;
@@ -236,8 +246,9 @@ export class StateSpace {
   }
 
   /**
-   * The deadlocked states of a set, whose steps must have been computed: the states that can't make progress, even
-   * after repairs. Repairs are followed beyond the constraint. `Deadlocks` has the definition.
+   * The deadlocked states of a set, whose steps must have been computed: the states that can't make
+   * progress, even after repairs. Repairs are followed beyond the constraint. `Deadlocks` has the
+   * definition.
    */
   *#deadlocksIn(set: number): Pausable<number> {
     const { diagrams, relations, encoding } = this.manager;
@@ -255,36 +266,41 @@ export class StateSpace {
     return diagrams.intersection(yield* this.#trapped(idle, withRole('repair'), seen), set);
   }
 
-  /** Whether a timed model has a state after which time can never pass again, as `timeStops` defines it. */
+  /**
+   * Whether a timed model has a state after which time can never pass again, as `timeStops` defines
+   * it.
+   */
   *stopsTime(): Pausable<boolean> {
     const { diagrams, relations, encoding } = this.manager;
     if (!encoding.slots.isTimed) return false;
     const withAction = (isWanted: (action: Action) => boolean) =>
       this.moves.filter(({ action }) => isWanted(encoding.system.action(action)));
     const urgent = withAction(comesBeforeTick);
-    // Urgent steps are those that must happen before the next tick. If they can't form a cycle, they always lead to a
-    // state that enables none of them. Only these few states then need a check.
+    // Urgent steps are those that must happen before the next tick. If they can't form a cycle,
+    // they always lead to a state that enables none of them. Only these few states then need a
+    // check.
     const ends =
       movesOnCycles(urgent).length > 0
         ? this.reached
         : yield* this.#disabling(this.reached, urgent);
     const ticks = relations.of(withAction(({ kind }) => kind === 'tick'));
-    // Time can pass in every state that enables a tick, even if that tick changes nothing. Keep only the other states.
+    // Time can pass in every state that enables a tick, even if that tick changes nothing. Keep
+    // only the other states.
     const due = diagrams.minus(ends, relations.sources(ends, ticks, anyState));
     yield;
     return (yield* this.#trapped(due, urgent, this.checked)) !== none;
   }
 
   /**
-   * The states of a set in which none of these moves (transition rules) is enabled. A tick that changes nothing doesn't
-   * count.
+   * The states of a set in which none of these moves (transition rules) is enabled. A tick that
+   * changes nothing doesn't count.
    */
   *#disabling(set: number, moves: readonly SymbolicMove[]): Pausable<number> {
     const { diagrams, relations } = this.manager;
     const byOwner = Map.groupBy(moves, ({ owner }) => owner);
     let left = set;
-    // Filtering by the topmost diagram variables first leaves fewer nodes for each later pass. Ticks touch every
-    // process's variable, so they come last.
+    // Filtering by the topmost diagram variables first leaves fewer nodes for each later pass.
+    // Ticks touch every process's variable, so they come last.
     const rank = ({ kind, level }: Variable) => (kind === 'environment' ? Infinity : level);
     for (const [{ kind }, own] of [...byOwner].sort(([one], [other]) => rank(one) - rank(other))) {
       left = diagrams.minus(
@@ -297,7 +313,8 @@ export class StateSpace {
   }
 
   /**
-   * The states of `set` from which no sequence of these moves (transition rules) leads out of `set`.
+   * The states of `set` from which no sequence of these moves (transition rules) leads out of
+   * `set`.
    *
    * @param all - A set that contains all successors of `set`.
    */

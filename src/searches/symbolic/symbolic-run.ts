@@ -35,15 +35,18 @@ export interface SymbolicTuning extends Omit<DiagramLimits, 'bytesMax'> {
 }
 
 /**
- * The symbolic search takes over once the plain search reaches any of these limits, after less than a second. It reuses
- * the local steps that were computed.
+ * The symbolic search takes over once the plain search reaches any of these limits, after less than
+ * a second. It reuses the local steps that were computed.
  */
 const explicitMax = { states: 50_000, localSteps: 5_000, tableEntries: 30_000 };
 
 /** The plain search pauses after expanding this many states. */
 const explicitStatesPerSlice = 1000;
 
-/** A property is reported as costly if the user's function has been called this often, which takes about a second. */
+/**
+ * A property is reported as costly if the user's function has been called this often, which takes
+ * about a second.
+ */
 const costlyRunsMin = 10_000;
 
 /** What the symbolic search has established with one choice of diagram variables. */
@@ -54,8 +57,8 @@ interface Attempt {
   /** The properties that are decided, each with its counterexample or witness if it has one. */
   readonly decided: Map<string, Trace | undefined>;
   /**
-   * For each liveness property, a behavior that is still waiting for the goal when the constraint cuts it off, if there
-   * is one.
+   * For each liveness property, a behavior that is still waiting for the goal when the constraint
+   * cuts it off, if there is one.
    */
   readonly cutOff: Map<string, CutOff>;
   readonly reasons: Map<string, string>;
@@ -64,10 +67,12 @@ interface Attempt {
 }
 
 /**
- * A check that begins with the plain search, and goes on with decision diagrams. It advances in slices.
+ * A check that begins with the plain search, and goes on with decision diagrams. It advances in
+ * slices.
  *
- * The diagrams reveal even a shallow bug only after all states are found, and never if they are infinitely many. So the
- * plain search runs first. If it ends within a moment, its result is the answer: see {@link isExplicit}.
+ * The diagrams reveal even a shallow bug only after all states are found, and never if they are
+ * infinitely many. So the plain search runs first. If it ends within a moment, its result is the
+ * answer: see {@link isExplicit}.
  */
 export class SymbolicRun {
   readonly #explicit: SearchRun;
@@ -82,8 +87,8 @@ export class SymbolicRun {
   #ending: SearchResult['ending'] | undefined;
 
   /**
-   * @param explicit - A plain search that hasn't started. It must have no reductions, and no limits other than
-   * `bytesMax`.
+   * @param explicit - A plain search that hasn't started. It must have no reductions, and no limits
+   *   other than `bytesMax`.
    */
   constructor(explicit: SearchRun, options: SearchOptions, tuning: SymbolicTuning = {}) {
     this.#explicit = explicit;
@@ -93,7 +98,8 @@ export class SymbolicRun {
   }
 
   /**
-   * Whether only the plain search has run so far. The result then comes from that search, and not from {@link found}.
+   * Whether only the plain search has run so far. The result then comes from that search, and not
+   * from {@link found}.
    */
   get isExplicit(): boolean {
     return this.#attempt === undefined;
@@ -105,8 +111,8 @@ export class SymbolicRun {
   }
 
   /**
-   * The counts from which the work of the search is estimated, apart from local steps. They start at 0 again when the
-   * search restarts with other diagram variables.
+   * The counts from which the work of the search is estimated, apart from local steps. They start
+   * at 0 again when the search restarts with other diagram variables.
    */
   get effort(): Readonly<Record<'lookups' | 'moves' | 'propertyRuns', number>> {
     const { space, findings } = this.#attempt ?? {};
@@ -118,7 +124,9 @@ export class SymbolicRun {
     };
   }
 
-  /** Takes the counterexample or witness that another search has found, instead of looking for one. */
+  /**
+   * Takes the counterexample or witness that another search has found, instead of looking for one.
+   */
   adopt(name: string, trace: Trace): void {
     this.#adopted.set(name, trace);
     this.#attempt?.decided.set(name, trace);
@@ -128,8 +136,8 @@ export class SymbolicRun {
    * Works for some milliseconds. Running out of memory ends the check like a limit.
    *
    * @returns Whether there is more to do.
-   * @throws SpecError for an error in a chart or a property; FaultlineError `FL403` if the diagrams have too many
-   * levels.
+   * @throws SpecError for an error in a chart or a property; FaultlineError `FL403` if the diagrams
+   *   have too many levels.
    */
   advance(): boolean {
     if (this.#ending !== undefined) return false;
@@ -144,8 +152,8 @@ export class SymbolicRun {
   }
 
   /**
-   * Gives the diagrams all memory that the rest of the check doesn't use, and throws `DiagramsFull` if the diagrams
-   * already need more.
+   * Gives the diagrams all memory that the rest of the check doesn't use, and throws `DiagramsFull`
+   * if the diagrams already need more.
    */
   #limitMemory(): void {
     if (this.#attempt === undefined) return;
@@ -165,8 +173,8 @@ export class SymbolicRun {
   }
 
   /**
-   * Runs the plain search, and then the symbolic one. Both start again if a chart or a property turns out to
-   * distinguish local states that were merged.
+   * Runs the plain search, and then the symbolic one. Both start again if a chart or a property
+   * turns out to distinguish local states that were merged.
    */
   *#check(): Pausable<void> {
     const explicit = this.#explicit;
@@ -188,8 +196,8 @@ export class SymbolicRun {
   }
 
   /**
-   * Runs the plain search up to `explicitMax`. Returns true if it has ended before that, so that no diagrams are
-   * needed.
+   * Runs the plain search up to `explicitMax`. Returns true if it has ended before that, so that no
+   * diagrams are needed.
    */
   *#searchExplicitly(): Pausable<boolean> {
     const explicit = this.#explicit;
@@ -207,8 +215,8 @@ export class SymbolicRun {
   }
 
   /**
-   * Decides the properties with diagrams, and starts again whenever the diagram variables have to change. Returns
-   * whether it has stopped early at a violation.
+   * Decides the properties with diagrams, and starts again whenever the diagram variables have to
+   * change. Returns whether it has stopped early at a violation.
    */
   *#searchSymbolically(known: readonly PropertyResult[]): Pausable<boolean> {
     const { system } = this.#explicit;
@@ -279,8 +287,8 @@ export class SymbolicRun {
   }
 
   /**
-   * Decides all open liveness properties. As in the plain search, a violation of one doesn't stop the check of the
-   * others.
+   * Decides all open liveness properties. As in the plain search, a violation of one doesn't stop
+   * the check of the others.
    */
   *#decideLiveness({ liveness, decided, cutOff, reasons }: Attempt): Pausable<void> {
     for (const [name, property] of Object.entries(this.#explicit.model.properties)) {
@@ -295,9 +303,9 @@ export class SymbolicRun {
   }
 
   /**
-   * Runs `task`, which decides a property, but stops if another search finds the property's trace first. A goal that is
-   * a few steps away can take minutes on sets, because the user's function has to run for every combination of the
-   * values that it reads.
+   * Runs `task`, which decides a property, but stops if another search finds the property's trace
+   * first. A goal that is a few steps away can take minutes on sets, because the user's function
+   * has to run for every combination of the values that it reads.
    */
   *#untilAdopted<Result>(name: string, task: Pausable<Result>): Pausable<Result | undefined> {
     while (!this.#adopted.has(name)) {
@@ -335,7 +343,8 @@ export class SymbolicRun {
   /**
    * The result of the symbolic search. If the check has not ended, the result so far.
    *
-   * @throws FaultlineError for an error in a chart, if the check has ended before it found the trace.
+   * @throws FaultlineError for an error in a chart, if the check has ended before it found the
+   *   trace.
    */
   found(): SearchResult {
     const attempt = this.#attempt!;
@@ -343,18 +352,19 @@ export class SymbolicRun {
     const { diagrams } = space.manager;
     const { model, system, forms } = this.#explicit;
     const ending = this.#ending ?? 'interrupted';
-    // The limit on memory is lifted, so that the results so far can be reported with their coverage. Coverage needs
-    // only a few more diagram nodes.
+    // The limit on memory is lifted, so that the results so far can be reported with their
+    // coverage. Coverage needs only a few more diagram nodes.
     diagrams.bytesMax = Infinity;
     const { error } = space;
-    // A trace is replayed, so it is valid in any case. But the search has merged local states with equal data, and a
-    // proof or an error is only valid if these really behave alike. So finish comparing them.
+    // A trace is replayed, so it is valid in any case. But the search has merged local states with
+    // equal data, and a proof or an error is only valid if these really behave alike. So finish
+    // comparing them.
     const needsMerging = error !== undefined || [...decided.values()].includes(undefined);
     if (needsMerging && ending !== 'complete' && ending !== 'stopped') forms.finish(false);
     if (error !== undefined && !forms.isRefuted) throw error;
     const progress = this.progress();
-    // The count of states of an unfinished search is reported as a lower bound. Floating-point rounding may have made
-    // it too high, so keep only the digits that are certain.
+    // The count of states of an unfinished search is reported as a lower bound. Floating-point
+    // rounding may have made it too high, so keep only the digits that are certain.
     const states = isExplored ? diagrams.count(space.reached) : roundedDown(progress.distinct);
     const found = resultOf({
       model,

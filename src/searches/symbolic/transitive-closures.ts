@@ -4,9 +4,9 @@ import { NodeDraft } from './node-draft.ts';
 import { keyOffsets, type Relation, type Relations } from './relation.ts';
 
 /**
- * Computes forward and backward reachability inside a set of states, with steps that are already known. Like
- * `Saturation`, it works on the diagram from the bottom up, and completes each node before its parent. It pauses, but
- * garbage must not be collected before it has ended.
+ * Computes forward and backward reachability inside a set of states, with steps that are already
+ * known. Like `Saturation`, it works on the diagram from the bottom up, and completes each node
+ * before its parent. It pauses, but garbage must not be collected before it has ended.
  */
 export class Closures {
   readonly #diagrams: Diagrams;
@@ -27,7 +27,10 @@ export class Closures {
     this.#lookupsPerSlice = lookupsPerSlice;
   }
 
-  /** Whether it is time to pause: true once for every `lookupsPerSlice` lookups in the cache of the diagrams. */
+  /**
+   * Whether it is time to pause: true once for every `lookupsPerSlice` lookups in the cache of the
+   * diagrams.
+   */
   isPauseDue(): boolean {
     const { lookups } = this.#diagrams;
     if (lookups < this.#pauseAt) return false;
@@ -36,8 +39,8 @@ export class Closures {
   }
 
   /**
-   * Backward reachability: the states of `within` that can reach `target` without leaving `within`. `target` must be a
-   * subset of `within`.
+   * Backward reachability: the states of `within` that can reach `target` without leaving `within`.
+   * `target` must be a subset of `within`.
    *
    * @param roots - The transition relations, from `Relations.byLevel`.
    */
@@ -65,8 +68,8 @@ export class Closures {
     }
     for (let hasGrown = true; hasGrown;) {
       hasGrown = false;
-      // Going from the last edge to the first converges faster, because steps tend to lead to values that were found
-      // later, which have higher numbers.
+      // Going from the last edge to the first converges faster, because steps tend to lead to
+      // values that were found later, which have higher numbers.
       for (let at = end - 2; at >= start; at -= 2) {
         const value = edges[at]!;
         const most = edges[at + 1]!;
@@ -81,9 +84,10 @@ export class Closures {
   }
 
   /**
-   * One step of backward reachability, for the states in which the current diagram variable has `value`. `draft` holds
-   * the states known to reach the target, and `most` the candidates with this value. Returns the known states with this
-   * value, plus the candidates that have a step into `draft`.
+   * One step of backward reachability, for the states in which the current diagram variable has
+   * `value`. `draft` holds the states known to reach the target, and `most` the candidates with
+   * this value. Returns the known states with this value, plus the candidates that have a step into
+   * `draft`.
    */
   #withSources(draft: NodeDraft, root: Relation, value: number, most: number): number {
     let found = draft.child(value);
@@ -96,8 +100,8 @@ export class Closures {
   }
 
   /**
-   * Forward reachability: the states of `within` that `start` can reach without leaving `within`. `start` must be a
-   * subset of `within`.
+   * Forward reachability: the states of `within` that `start` can reach without leaving `within`.
+   * `start` must be a subset of `within`.
    */
   *reachable(
     within: number,

@@ -4,13 +4,14 @@ import type { SymbolicMove, VariableOperator } from './move.ts';
 import type { Variable } from './variables.ts';
 
 /**
- * The graph of how steps change the value of one diagram variable, ignoring all other variables. It has an edge for
- * every real step, and possibly more.
+ * The graph of how steps change the value of one diagram variable, ignoring all other variables. It
+ * has an edge for every real step, and possibly more.
  */
 export class ValueGraph {
   /**
-   * For each value, the values to which the variable's own steps lead, such as a process's timeouts. `#applied` holds
-   * the same for the side effects of other variables' steps, such as a message that is added to an inbox.
+   * For each value, the values to which the variable's own steps lead, such as a process's
+   * timeouts. `#applied` holds the same for the side effects of other variables' steps, such as a
+   * message that is added to an inbox.
    */
   readonly #owned: number[][] = [];
   readonly #applied: number[][] = [];
@@ -37,8 +38,9 @@ export class ValueGraph {
   }
 
   /**
-   * For each value, the fewest of the variable's own steps that lead to it from one of `starts`. Side effects of other
-   * variables' steps, such as a message that is added to an inbox, cost nothing.
+   * For each value, the fewest of the variable's own steps that lead to it from one of `starts`.
+   * Side effects of other variables' steps, such as a message that is added to an inbox, cost
+   * nothing.
    */
   distancesFrom(starts: readonly number[]): readonly number[] {
     const distances: number[] = [];
@@ -70,8 +72,8 @@ export class ValueGraph {
 }
 
 /**
- * Filters out the moves (transition rules) that can't lie on a cycle of states. A move can only do so if it lies on a
- * cycle in the graph of values of each diagram variable that it changes.
+ * Filters out the moves (transition rules) that can't lie on a cycle of states. A move can only do
+ * so if it lies on a cycle in the graph of values of each diagram variable that it changes.
  */
 export function movesOnCycles(moves: readonly SymbolicMove[]): readonly SymbolicMove[] {
   const components = new Map(

@@ -2,8 +2,8 @@ import { FaultlineError } from '../../base/errors.ts';
 import type { StateSlots } from '../../engine/system/state-slots.ts';
 
 /**
- * A variable of the decision diagrams: a part of the state, such as one process or one channel. The nodes for one
- * variable form one *level* of a diagram.
+ * A variable of the decision diagrams: a part of the state, such as one process or one channel. The
+ * nodes for one variable form one *level* of a diagram.
  */
 export interface Variable {
   /** The position of the variable in the diagrams, counting from 0 at the top. */
@@ -11,13 +11,13 @@ export interface Variable {
   /** A `queue` is a fifo channel. A `bag` holds the messages from one sender in an inbox. */
   readonly kind: 'process' | 'environment' | 'monitor' | 'queue' | 'bag';
   /**
-   * The index in the system's state array at which this variable is stored. The messages from one sender (a `bag`) are
-   * stored with their receiver.
+   * The index in the system's state array at which this variable is stored. The messages from one
+   * sender (a `bag`) are stored with their receiver.
    */
   readonly slot: number;
   /**
-   * For a variable that holds messages (a `queue` or a `bag`), the index of the sending process. `to` is that of the
-   * receiver. Both are -1 for other variables.
+   * For a variable that holds messages (a `queue` or a `bag`), the index of the sending process.
+   * `to` is that of the receiver. Both are -1 for other variables.
    */
   readonly from: number;
   readonly to: number;
@@ -25,15 +25,17 @@ export interface Variable {
 
 type Unordered = Omit<Variable, 'level'>;
 
-/** Puts variables into another order. The order changes the size of diagrams, but never a result. */
+/**
+ * Puts variables into another order. The order changes the size of diagrams, but never a result.
+ */
 export type Reorder = <Item>(variables: readonly Item[]) => readonly Item[];
 
 /**
- * Chooses the variables of the diagrams and their order, from the top. Channels get variables according to the messages
- * that have been sent so far.
+ * Chooses the variables of the diagrams and their order, from the top. Channels get variables
+ * according to the messages that have been sent so far.
  *
- * @param isSplit - Whether each inbox gets one variable per sender. Otherwise, they stay in the variables of their
- *   processes.
+ * @param isSplit - Whether each inbox gets one variable per sender. Otherwise, they stay in the
+ *   variables of their processes.
  * @throws FaultlineError `FL403` if there are too many variables.
  */
 export function variablesOf(
@@ -41,7 +43,8 @@ export function variablesOf(
   isSplit: boolean,
   reorder: Reorder = (variables) => variables,
 ): readonly Variable[] {
-  // Finds the pairs of processes without a fifo channel. For all other pairs, `channelsBetween` creates the channels.
+  // Finds the pairs of processes without a fifo channel. For all other pairs, `channelsBetween`
+  // creates the channels.
   const unordered = likelyPairs(slots).filter(
     (pair) => slots.channelsBetween(...pair).length === 0,
   );
@@ -57,26 +60,27 @@ export function variablesOf(
 }
 
 /**
- * The most variables that a diagram may have. Its operations recurse once for each variable, and Node's call stack has
- * room for about this many.
+ * The most variables that a diagram may have. Its operations recurse once for each variable, and
+ * Node's call stack has room for about this many.
  */
 const levelsMax = 1000;
 
 /**
- * The processes of all but the largest roles, such as a coordinator, count as *hubs*, which go to one end of the order
- * of variables. In a role with at least this many processes, only those that talk to many others count as hubs.
+ * The processes of all but the largest roles, such as a coordinator, count as *hubs*, which go to
+ * one end of the order of variables. In a role with at least this many processes, only those that
+ * talk to many others count as hubs.
  */
 const largeGroupMin = 4;
 
 /**
- * A process counts as talking to few others if the model has at least this many processes for each one that it talks
- * to.
+ * A process counts as talking to few others if the model has at least this many processes for each
+ * one that it talks to.
  */
 const processesPerPeerMin = 4;
 
 /**
- * A process is untypical of its role if it talks to over this many times as many processes as the median process of the
- * role.
+ * A process is untypical of its role if it talks to over this many times as many processes as the
+ * median process of the role.
  */
 const outlierFactor = 2;
 
@@ -90,9 +94,9 @@ export function tooManyVariables(processCount: number, pairCount: number): Fault
 }
 
 /**
- * The pairs of a sender and a receiver that probably communicate. Each pair gets a diagram variable, and a missing one
- * makes the search start again. So if at least half of the pairs of two roles have communicated, all of them are
- * included.
+ * The pairs of a sender and a receiver that probably communicate. Each pair gets a diagram
+ * variable, and a missing one makes the search start again. So if at least half of the pairs of two
+ * roles have communicated, all of them are included.
  */
 function likelyPairs({ model, messageTable }: StateSlots): readonly (readonly [number, number])[] {
   const { processes } = model;
@@ -114,10 +118,10 @@ function likelyPairs({ model, messageTable }: StateSlots): readonly (readonly [n
 }
 
 /**
- * Orders the variables. Diagrams stay small if variables that depend on each other are close. So both channels between
- * two processes lie next to the process whose role has more processes, such as a participant. The *hubs* that these
- * processes talk to, such as a coordinator, lie at the top or the bottom. Among the other processes, those that talk to
- * each other are neighbors.
+ * Orders the variables. Diagrams stay small if variables that depend on each other are close. So
+ * both channels between two processes lie next to the process whose role has more processes, such
+ * as a participant. The *hubs* that these processes talk to, such as a coordinator, lie at the top
+ * or the bottom. Among the other processes, those that talk to each other are neighbors.
  */
 function ordered(slots: StateSlots, channels: readonly Unordered[]): readonly Unordered[] {
   const { processes, monitors, protocol } = slots.model;
@@ -125,17 +129,17 @@ function ordered(slots: StateSlots, channels: readonly Unordered[]): readonly Un
   const peers = peersOf(slots);
   const sizes = groupSizes(slots, peers);
   const homeOf = ({ from, to }: Unordered) => (sizes[to]! > sizes[from]! ? to : from);
-  // A process of a large role that talks to few others isn't a hub like a coordinator. An example is one of many
-  // primaries, each with its own backups.
+  // A process of a large role that talks to few others isn't a hub like a coordinator. An example
+  // is one of many primaries, each with its own backups.
   const isLocal = (process: number) =>
     sizes[process]! >= largeGroupMin &&
     processesPerPeerMin * peers[process]!.size <= processes.length;
   const isHub = (process: number) => sizes[process]! < Math.max(...sizes) && !isLocal(process);
-  // Measured: with monitors and hubs (such as coordinators) at the top of the diagram, Paxos makes 13 times fewer
-  // nodes, but Redlock takes over 5 times longer.
+  // Measured: with monitors and hubs (such as coordinators) at the top of the diagram, Paxos makes
+  // 13 times fewer nodes, but Redlock takes over 5 times longer.
   const isObserved = monitors.length > 0 && protocol.constraint === undefined;
-  // The variable of a coordinator that collects votes has exponentially many values. At the bottom of the diagram, each
-  // union would copy them.
+  // The variable of a coordinator that collects votes has exponentially many values. At the bottom
+  // of the diagram, each union would copy them.
   const areHubsOnTop = isObserved || [...processes.keys()].filter(isHub).length === 1;
   const withChannels = (process: number) => {
     const own = channels
@@ -168,8 +172,8 @@ function peersOf({ processes, messageTable }: StateSlots): Peers {
 }
 
 /**
- * Orders processes by a depth-first search along their messages, so that processes that talk to each other become
- * neighbors. A chain, a ring or a complete graph keeps its order.
+ * Orders processes by a depth-first search along their messages, so that processes that talk to
+ * each other become neighbors. A chain, a ring or a complete graph keeps its order.
  */
 function withNeighbors(processes: readonly number[], peers: Peers): readonly number[] {
   const left = new Set(processes);
@@ -181,8 +185,9 @@ function withNeighbors(processes: readonly number[], peers: Peers): readonly num
 }
 
 /**
- * For each process, the number of processes like it, which is usually the size of its role. A process that talks to far
- * more processes than is typical for its role, such as a backup coordinator, gets 1.
+ * For each process, the number of processes like it, which is usually the size of its role. A
+ * process that talks to far more processes than is typical for its role, such as a backup
+ * coordinator, gets 1.
  */
 function groupSizes({ model: { processes } }: StateSlots, peers: Peers): readonly number[] {
   return processes.map(({ role }, index) => {

@@ -20,8 +20,8 @@ export function notInterchangeable(
 }
 
 /**
- * The error for a step that changes when processes are exchanged. The user hasn't written the chart of a ready-made
- * server, so the fix is then about the request.
+ * The error for a step that changes when processes are exchanged. The user hasn't written the chart
+ * of a ready-made server, so the fix is then about the request.
  *
  * @param request - The type of the message that the step handles, if any.
  */
@@ -40,7 +40,10 @@ export function differentStep(
   );
 }
 
-/** The error for initial states that change when processes are exchanged. It names every option that is a cause. */
+/**
+ * The error for initial states that change when processes are exchanged. It names every option that
+ * is a cause.
+ */
 export function differentStart(
   stateSlots: StateSlots,
   exchanges: Exchanges,
@@ -82,8 +85,9 @@ function asymmetriesOf(
 ): readonly Asymmetry[] {
   const { role, server, inputs } = process;
   const all = ids.join(', ');
-  // `renamed` swaps two processes, and also sorts lists of processes. Both sides of the comparison need sorted lists,
-  // so `other` is renamed twice: the second swap undoes the first, and only the sorting remains.
+  // `renamed` swaps two processes, and also sorts lists of processes. Both sides of the comparison
+  // need sorted lists, so `other` is renamed twice: the second swap undoes the first, and only the
+  // sorting remains.
   const isImage = (one: unknown, other: unknown) =>
     isSameData(renamed(one, names), renamed(renamed(other, names), names));
   if (server === undefined) {

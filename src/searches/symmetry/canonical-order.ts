@@ -14,31 +14,32 @@ import { combinedHash } from '../../base/random.ts';
 import type { Exchange, Exchanges } from './process-exchange.ts';
 
 /**
- * Puts interchangeable processes into a canonical order: all states that differ only by a permutation are arranged into
- * the same state.
+ * Puts interchangeable processes into a canonical order: all states that differ only by a
+ * permutation are arranged into the same state.
  *
- * Each process gets a color: a hash of its own state and of every place where another part of the state names it.
- * Sorting by color decides the order, except between processes of equal color. If exchanging them changes the state,
- * the colors of the processes that they refer to are added. If that doesn't separate them either, every choice is tried
- * and the smallest result is taken.
+ * Each process gets a color: a hash of its own state and of every place where another part of the
+ * state names it. Sorting by color decides the order, except between processes of equal color. If
+ * exchanging them changes the state, the colors of the processes that they refer to are added. If
+ * that doesn't separate them either, every choice is tried and the smallest result is taken.
  *
  * Cost: a few table reads for each process and slot of a state (such as a process or a channel).
- * Source: McKay & Piperno, "Practical Graph Isomorphism, II", 2014: refinement and individualization.
+ * Source: McKay & Piperno, "Practical Graph Isomorphism, II", 2014: refinement and
+ * individualization.
  */
 export class CanonicalOrder {
   readonly #exchanges: Exchanges;
   readonly #processColors: ProcessColors;
   readonly #memory: KernelMemory;
   /**
-   * The struct in WebAssembly memory from which the WebAssembly code reads the groups of interchangeable processes, and
-   * the addresses of the other arrays.
+   * The struct in WebAssembly memory from which the WebAssembly code reads the groups of
+   * interchangeable processes, and the addresses of the other arrays.
    */
   readonly #fields: Int32Array;
   readonly #pairs: Int32Array;
   #values: Int32Array;
   /**
-   * The number of parts of a state, and `Exchanges.changeCount`, when the WebAssembly code was last given the addresses
-   * of its tables. If either has changed since, these addresses are outdated.
+   * The number of parts of a state, and `Exchanges.changeCount`, when the WebAssembly code was last
+   * given the addresses of its tables. If either has changed since, these addresses are outdated.
    */
   #told = { slotCount: 0, changeCount: 0 };
 
@@ -63,8 +64,9 @@ export class CanonicalOrder {
   }
 
   /**
-   * Lets WebAssembly code put the processes of the states in a buffer into canonical order, starting at the index
-   * `first`. It stops at a state for which sorting the processes by their cached hashes isn't enough.
+   * Lets WebAssembly code put the processes of the states in a buffer into canonical order,
+   * starting at the index `first`. It stops at a state for which sorting the processes by their
+   * cached hashes isn't enough.
    *
    * @param writes - Whether to replace each state by its result.
    * @returns The index of the first state that needs {@link arrange}, or the number of states.
@@ -138,15 +140,18 @@ export class CanonicalOrder {
     taken?.push(...toLeast);
   }
 
-  /** Sorts each group of interchangeable processes in a state by their hashes in `colors`. Rearranges `colors`, too. */
+  /**
+   * Sorts each group of interchangeable processes in a state by their hashes in `colors`.
+   * Rearranges `colors`, too.
+   */
   #sort(slots: Int32Array, colors: Int32Array, taken: Exchange[] | undefined): void {
     for (const group of this.#exchanges.groups) {
       for (let place = 0; place < group.length - 1; place += 1) {
         const here = group[place]!;
         let least = here;
         for (let at = place + 1; at < group.length; at += 1) {
-          // Find the process with the lowest hash for this position. If several have that hash, take the last one,
-          // because the sort then needs fewer swaps.
+          // Find the process with the lowest hash for this position. If several have that hash,
+          // take the last one, because the sort then needs fewer swaps.
           const color = colors[group[at]!]!;
           if (color <= colors[least]! && color < colors[here]!) least = group[at]!;
         }
@@ -162,8 +167,8 @@ export class CanonicalOrder {
   }
 
   /**
-   * Finds processes that have the same hash in `colors`, although swapping two of them changes the state. Undefined if
-   * there are none.
+   * Finds processes that have the same hash in `colors`, although swapping two of them changes the
+   * state. Undefined if there are none.
    */
   #findTie(slots: Int32Array, colors: Int32Array): readonly number[] | undefined {
     for (const group of this.#exchanges.groups) {
@@ -179,8 +184,8 @@ export class CanonicalOrder {
   }
 
   /**
-   * Of some processes with equal hashes, those that are worth trying in the first position. If swapping two processes
-   * doesn't change the state, one of the two is enough.
+   * Of some processes with equal hashes, those that are worth trying in the first position. If
+   * swapping two processes doesn't change the state, one of the two is enough.
    */
   #choices(slots: Int32Array, tie: readonly number[]): readonly number[] {
     const choices: number[] = [];

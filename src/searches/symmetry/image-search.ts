@@ -15,22 +15,24 @@ export type ImageTest = (
 ) => boolean;
 
 /**
- * The most permutations that are allowed if a property reads the names of processes: 6!, for six processes. Every
- * permutation of every state is tested then.
+ * The most permutations that are allowed if a property reads the names of processes: 6!, for six
+ * processes. Every permutation of every state is tested then.
  */
 const permutationsMax = 720;
 
 /**
- * Searches all permutations of the processes in a state or a step for one in which a test, such as a property, is true.
+ * Searches all permutations of the processes in a state or a step for one in which a test, such as
+ * a property, is true.
  *
- * The test only learns about a state by asking questions, such as "has this process committed?". Two processes that
- * give the same answers are alike, so only the orders of different answers are tried. The result is cached for other
- * states with the same answers.
+ * The test only learns about a state by asking questions, such as "has this process committed?".
+ * Two processes that give the same answers are alike, so only the orders of different answers are
+ * tried. The result is cached for other states with the same answers.
  *
- * Answers that contain names of interchangeable processes depend on the whole permutation. Then two processes are only
- * alike if swapping them changes nothing.
+ * Answers that contain names of interchangeable processes depend on the whole permutation. Then two
+ * processes are only alike if swapping them changes nothing.
  *
- * Cost: one lookup per state. One test for each order of different answers, as in a search without symmetry.
+ * Cost: one lookup per state. One test for each order of different answers, as in a search without
+ * symmetry.
  */
 export class ImageSearch {
   readonly #name: string;
@@ -39,8 +41,8 @@ export class ImageSearch {
   readonly #queries: readonly Query[];
   readonly #test: ImageTest;
   /**
-   * The indices of the interchangeable processes, group by group. For each, `#ends` has the position at which its group
-   * ends.
+   * The indices of the interchangeable processes, group by group. For each, `#ends` has the
+   * position at which its group ends.
    */
   readonly #members: readonly number[];
   readonly #ends: readonly number[];
@@ -49,22 +51,26 @@ export class ImageSearch {
   readonly #names: readonly string[];
   #questions: readonly (readonly [key: string, question: SlotQuestion])[] = [];
   /**
-   * How many parts, such as processes and channels, a state had when the cached results were computed. A new part
-   * invalidates these results.
+   * How many parts, such as processes and channels, a state had when the cached results were
+   * computed. A new part invalidates these results.
    */
   #slotCount = 0;
   #readsNames = false;
   /**
-   * For each slot of a state (such as a process or a channel) and each of its values, a class number plus one, or 0 if
-   * not computed yet. Values are in the same class if they agree on everything that the property has read so far.
+   * For each slot of a state (such as a process or a channel) and each of its values, a class
+   * number plus one, or 0 if not computed yet. Values are in the same class if they agree on
+   * everything that the property has read so far.
    */
   #types: Int32Array<ArrayBuffer>[] = [];
   readonly #numbers = new Map<string, number>();
-  /** The cached results of {@link isFound}, by the key from `#keyOf`, which ignores the order of the processes. */
+  /**
+   * The cached results of {@link isFound}, by the key from `#keyOf`, which ignores the order of the
+   * processes.
+   */
   readonly #known = new Map<string | number, boolean>();
   /**
-   * `#keyOf` combines one number for each part of a state into a cache key, like digits. This is the base, which is
-   * greater than each of these numbers.
+   * `#keyOf` combines one number for each part of a state into a cache key, like digits. This is
+   * the base, which is greater than each of these numbers.
    */
   #radix = 4;
   readonly #sorted: number[] = [];
@@ -81,8 +87,8 @@ export class ImageSearch {
     readonly system: System;
     readonly exchanges: Exchanges;
     /**
-     * The property's functions. Each keeps a list of what `test` has read from states, such as whether a process has
-     * committed.
+     * The property's functions. Each keeps a list of what `test` has read from states, such as
+     * whether a process has committed.
      */
     readonly queries: readonly Query[];
     readonly test: ImageTest;
@@ -105,7 +111,8 @@ export class ImageSearch {
   /**
    * Whether the test is true for some permutation of a state, or of a step if `after` is given.
    *
-   * @throws FaultlineError `FL404` if the test reads the names of processes, and these have too many permutations.
+   * @throws FaultlineError `FL404` if the test reads the names of processes, and these have too
+   *   many permutations.
    */
   isFound(before: Int32Array, after?: Int32Array): boolean {
     this.#learnQuestions();
@@ -119,19 +126,20 @@ export class ImageSearch {
   }
 
   /**
-   * The swaps of processes after which the test is true for a state, or for the two states of a step. Undefined if no
-   * permutation makes the test true.
+   * The swaps of processes after which the test is true for a state, or for the two states of a
+   * step. Undefined if no permutation makes the test true.
    */
   find(states: readonly Int32Array[]): readonly Exchange[] | undefined {
     for (;;) {
       this.#learnQuestions();
       this.#exchanges.addChannels();
       const all = states.map((slots) => slotsNow(this.#system, slots));
-      // `#keyOf` is called for its side effect: it notices if any data that the property reads contains the name of a
-      // process.
+      // `#keyOf` is called for its side effect: it notices if any data that the property reads
+      // contains the name of a process.
       this.#keyOf(all[0]!, all[1]);
       const found = this.#findFrom(all, 0, []);
-      // If the property has read something new, processes that seemed alike may now differ, so the search is repeated.
+      // If the property has read something new, processes that seemed alike may now differ, so the
+      // search is repeated.
       if (found !== undefined || !this.#learnQuestions()) return found;
     }
   }
@@ -178,9 +186,9 @@ export class ImageSearch {
   }
 
   /**
-   * Clears the caches if the property has read something new from a state, or if states have gained a part, such as a
-   * channel. (A property that reads all messages will read the new channel, too.) Returns whether the caches were
-   * cleared.
+   * Clears the caches if the property has read something new from a state, or if states have gained
+   * a part, such as a channel. (A property that reads all messages will read the new channel, too.)
+   * Returns whether the caches were cleared.
    */
   #learnQuestions(): boolean {
     let count = 0;
@@ -196,8 +204,9 @@ export class ImageSearch {
   }
 
   /**
-   * A cache key for all that the property reads from a state or a step, ignoring the order of interchangeable
-   * processes. The key is a number if that fits, and undefined if the property reads the names of such processes.
+   * A cache key for all that the property reads from a state or a step, ignoring the order of
+   * interchangeable processes. The key is a number if that fits, and undefined if the property
+   * reads the names of such processes.
    */
   #keyOf(before: Int32Array, after: Int32Array | undefined): string | number | undefined {
     if (this.#readsNames) return undefined;
@@ -227,16 +236,17 @@ export class ImageSearch {
   }
 
   #typeAt(slot: number, before: Int32Array, after: Int32Array | undefined): number {
-    // A state that was stored before a channel was added has no entry for that channel. The value 0 means that the
-    // channel is empty.
+    // A state that was stored before a channel was added has no entry for that channel. The value 0
+    // means that the channel is empty.
     const type = this.#typeOf(slot, before[slot] ?? 0);
     return after === undefined ? type : type * this.#radix + this.#typeOf(slot, after[slot] ?? 0);
   }
 
   /**
-   * Classifies the value of a slot of a state (such as a process or a channel): the result is equal for values that
-   * agree on everything that the property has read so far. For an interchangeable process, this includes what the
-   * property would read if the process took the place of any other in its group.
+   * Classifies the value of a slot of a state (such as a process or a channel): the result is equal
+   * for values that agree on everything that the property has read so far. For an interchangeable
+   * process, this includes what the property would read if the process took the place of any other
+   * in its group.
    */
   #typeOf(slot: number, value: number): number {
     const types = this.#types[slot]!;
@@ -271,8 +281,9 @@ export class ImageSearch {
   }
 
   /**
-   * Whether something that a property reads from a state (`key`), or the result (`answer`), may contain the name of an
-   * interchangeable process. A result that is a string lists messages, which have a sender and a receiver.
+   * Whether something that a property reads from a state (`key`), or the result (`answer`), may
+   * contain the name of an interchangeable process. A result that is a string lists messages, which
+   * have a sender and a receiver.
    */
   #hasNames(key: string, answer: string | number): boolean {
     if (typeof answer === 'string') return answer !== '';

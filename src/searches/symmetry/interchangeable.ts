@@ -22,45 +22,51 @@ interface MonitorStep extends HeardStep {
 }
 
 /**
- * Verifies that charts don't distinguish interchangeable processes: swapping two processes in a local state and an
- * event must swap them in the result of the step.
+ * Verifies that charts don't distinguish interchangeable processes: swapping two processes in a
+ * local state and an event must swap them in the result of the step.
  *
- * Each step that a search caches is compared with the same step after a swap. That step is cached and compared in turn,
- * so swaps of adjacent processes cover all permutations. A local state and its swapped version must also enable the
- * same actions, apart from the swap. The rest of the system is the same for all processes by construction.
+ * Each step that a search caches is compared with the same step after a swap. That step is cached
+ * and compared in turn, so swaps of adjacent processes cover all permutations. A local state and
+ * its swapped version must also enable the same actions, apart from the swap. The rest of the
+ * system is the same for all processes by construction.
  *
  * Cost: the local steps of the whole system, which a search without symmetry would compute, too.
  */
 export class Interchangeability {
   /**
-   * The paths of the lists of process names that were treated as sets, although their order has turned out to matter.
+   * The paths of the lists of process names that were treated as sets, although their order has
+   * turned out to matter.
    */
   readonly newOrderedLists = new Set<string>();
   readonly #stateSlots: StateSlots;
   readonly #exchanges: readonly Exchange[];
   /**
-   * A cache for the causes of steps other than messages, such as stimuli, with two processes swapped. Its keys are the
-   * swap, the process that gets the swapped cause, and the original cause.
+   * A cache for the causes of steps other than messages, such as stimuli, with two processes
+   * swapped. Its keys are the swap, the process that gets the swapped cause, and the original
+   * cause.
    */
   readonly #triggers: ReadonlyMap<Exchange, readonly Map<Trigger, Trigger>[]>;
   /**
-   * The steps of processes that the search has computed, and that haven't been compared with their permutations yet.
+   * The steps of processes that the search has computed, and that haven't been compared with their
+   * permutations yet.
    */
   readonly #taken: ProcessStep[] = [];
   readonly #heard: MonitorStep[] = [];
   /**
-   * The messages and local states for which a role's `obsolete` function was called, and whose results haven't been
-   * compared with those for permuted processes yet.
+   * The messages and local states for which a role's `obsolete` function was called, and whose
+   * results haven't been compared with those for permuted processes yet.
    */
   readonly #answered: MessageAt[] = [];
   readonly #followed: DroppedAt[] = [];
   /**
-   * For each process, how many of its local states have been checked to enable the same actions when two processes are
-   * swapped.
+   * For each process, how many of its local states have been checked to enable the same actions
+   * when two processes are swapped.
    */
   readonly #localCounts: number[] = [];
 
-  /** @throws FaultlineError `FL404` if the model treats some interchangeable processes differently. */
+  /**
+   * @throws FaultlineError `FL404` if the model treats some interchangeable processes differently.
+   */
   constructor(stateSlots: StateSlots, exchanges: Exchanges) {
     this.#stateSlots = stateSlots;
     this.#exchanges = exchanges.ofNeighbors;
@@ -86,8 +92,9 @@ export class Interchangeability {
       stateSlots.obsolete.orbitOf = (asked) => this.#orbitOf(asked);
       stateSlots.obsolete.onFollow = (reached) => this.#followed.push(reached);
     }
-    // Check that swapping two processes turns each allowed partition into an allowed one. That is only needed if
-    // `shapes` lists processes by name: a shape such as `'halves'` treats all processes alike.
+    // Check that swapping two processes turns each allowed partition into an allowed one. That is
+    // only needed if `shapes` lists processes by name: a shape such as `'halves'` treats all
+    // processes alike.
     if (model.faults.partition?.shapes?.some((shape) => typeof shape !== 'string') !== true) return;
     for (const exchange of this.#exchanges) {
       for (const at of stateSlots.partitions.keys()) exchange.partition(at + 1);
@@ -101,8 +108,8 @@ export class Interchangeability {
    */
   verify(): void {
     this.#verifyObsolete();
-    // Comparing a step with its version for swapped processes may compute new steps and local states. These must be
-    // compared in turn, until none is new.
+    // Comparing a step with its version for swapped processes may compute new steps and local
+    // states. These must be compared in turn, until none is new.
     do {
       for (const step of this.#taken) {
         for (const exchange of this.#exchanges) this.#compare(step, exchange);
@@ -116,8 +123,8 @@ export class Interchangeability {
   }
 
   /**
-   * Checks that each new local state enables the same actions as its permutations. Returns whether any local state was
-   * new.
+   * Checks that each new local state enables the same actions as its permutations. Returns whether
+   * any local state was new.
    */
   #verifyNewLocals(): boolean {
     let isAnyNew = false;
@@ -133,9 +140,9 @@ export class Interchangeability {
   }
 
   /**
-   * Checks that each action which a local state enables is still enabled when two processes are swapped in both the
-   * state and the action. The reverse is checked when the swapped state has its turn, because a swap is its own
-   * inverse.
+   * Checks that each action which a local state enables is still enabled when two processes are
+   * swapped in both the state and the action. The reverse is checked when the swapped state has its
+   * turn, because a swap is its own inverse.
    */
   #compareOffers(process: number, local: number, exchange: Exchange): void {
     const { processes } = this.#stateSlots;
@@ -144,8 +151,8 @@ export class Interchangeability {
     if (!alive || paused) return;
     const there = processes[exchange.permutation.places[process]!]!;
     const offered = new Set(there.offersIn(exchange.local(process, local)));
-    // A `stimuli` function can give equal events with their keys in different orders, so the events are also compared
-    // by value.
+    // A `stimuli` function can give equal events with their keys in different orders, so the events
+    // are also compared by value.
     const isOffered = (image: Trigger) =>
       offered.has(image) || [...offered].some((other) => there.triggerLike(other) === image);
     for (const trigger of table.offersIn(local)) {
@@ -162,8 +169,8 @@ export class Interchangeability {
   }
 
   /**
-   * Swaps two processes in the cause of a step, such as a stimulus, but not a message. The result is what the process
-   * that takes the place of `process` would get.
+   * Swaps two processes in the cause of a step, such as a stimulus, but not a message. The result
+   * is what the process that takes the place of `process` would get.
    */
   #triggerImage(process: number, trigger: Trigger, exchange: Exchange): Trigger {
     const { names, places } = exchange.permutation;
@@ -180,8 +187,9 @@ export class Interchangeability {
       for (const exchange of this.#exchanges) this.#compareObsolete(asked, exchange);
     }
     this.#answered.length = 0;
-    // Putting the processes of a state into canonical order may move the receiver of a message to another place. So a
-    // message that was dropped as obsolete must also be verified to stay obsolete with two processes swapped.
+    // Putting the processes of a state into canonical order may move the receiver of a message to
+    // another place. So a message that was dropped as obsolete must also be verified to stay
+    // obsolete with two processes swapped.
     for (const earlier of this.#followed) {
       const after = { earlier, action: undefined };
       const images = this.#exchanges.map((exchange) => ({ ...exchange.messageAt(earlier), after }));
@@ -193,7 +201,8 @@ export class Interchangeability {
   #orbitOf(asked: MessageAt): readonly MessageAt[] {
     const keyOf = ({ process, local, message }: MessageAt) => `${process} ${local} ${message}`;
     const orbit = new Map([[keyOf(asked), asked]]);
-    // This loop also handles the entries that it adds, until no swap of two processes gives a new entry.
+    // This loop also handles the entries that it adds, until no swap of two processes gives a new
+    // entry.
     for (const known of orbit.values()) {
       for (const exchange of this.#exchanges) {
         const image = exchange.messageAt(known);
@@ -218,7 +227,8 @@ export class Interchangeability {
     if (image !== undefined && this.#isImage(own, image, exchange)) return;
     for (const { outcome } of image === undefined ? [] : [own, image]) {
       const { next, emissions } = outcome.step;
-      // Collect the contexts of the process after the step. If it runs actors, each actor has a context, in its `data`.
+      // Collect the contexts of the process after the step. If it runs actors, each actor has a
+      // context, in its `data`.
       const contexts: readonly unknown[] = next.actors?.actors.map(({ data }) => data) ?? [
         next.snapshot.context,
       ];
@@ -231,8 +241,8 @@ export class Interchangeability {
   }
 
   /**
-   * Computes the step that corresponds to `own` when two processes are swapped in its process, its local state and its
-   * event. Undefined if that step throws an error.
+   * Computes the step that corresponds to `own` when two processes are swapped in its process, its
+   * local state and its event. Undefined if that step throws an error.
    */
   #imageOf(own: ProcessStep, exchange: Exchange): ProcessStep | undefined {
     const process = exchange.permutation.places[own.process]!;
@@ -246,7 +256,8 @@ export class Interchangeability {
     try {
       return { process, local, trigger, outcome: there.take(local, trigger) };
     } catch {
-      // The original step threw no error, so the caller reports this as a difference between the processes.
+      // The original step threw no error, so the caller reports this as a difference between the
+      // processes.
       return undefined;
     }
   }
@@ -273,9 +284,10 @@ export class Interchangeability {
     const image = exchange.value(slot, state);
     const observation = table.observation(there);
     const after = table.hear(image, observation);
-    // `hear` gives the monitor's state after one observation, and `hearAll` its state after a whole step. The latter
-    // also keeps a violating state that the monitor has passed through, and records that it has left a hot state (one
-    // that it must not stay in forever). So swapping two processes must be tested with both.
+    // `hear` gives the monitor's state after one observation, and `hearAll` its state after a whole
+    // step. The latter also keeps a violating state that the monitor has passed through, and
+    // records that it has left a hot state (one that it must not stay in forever). So swapping two
+    // processes must be tested with both.
     const staying = table.hearAll(state, [table.observation(event)]);
     const staysAlike = table.hearAll(image, [observation]) === exchange.value(slot, staying);
     if (staysAlike && after === exchange.value(slot, next)) return;
@@ -295,8 +307,8 @@ export class Interchangeability {
   }
 
   /**
-   * The messages and observations that a step emits, with the details that a crash in the middle of the step could
-   * reveal, such as the durable data written so far.
+   * The messages and observations that a step emits, with the details that a crash in the middle of
+   * the step could reveal, such as the durable data written so far.
    */
   #emittedBy({ process, local, outcome: { step } }: ProcessStep): readonly Emitted[] {
     const { model, messageTable } = this.#stateSlots;
@@ -319,8 +331,8 @@ export class Interchangeability {
   }
 
   /**
-   * Whether the timers in the permuted step await the same processes as in the original, apart from the permutation.
-   * That matters with `timeouts: 'accurate'`, and for the sessions of a server.
+   * Whether the timers in the permuted step await the same processes as in the original, apart from
+   * the permutation. That matters with `timeouts: 'accurate'`, and for the sessions of a server.
    */
   #areAwaitedAlike(own: ProcessStep, image: ProcessStep, { permutation }: Exchange): boolean {
     const { model, processes } = this.#stateSlots;
@@ -346,8 +358,8 @@ function mayTake(table: ProcessTable, local: number, trigger: Trigger): boolean 
 }
 
 /**
- * The cause of a step, such as an event, with the processes in its data renamed. Timers are part of a chart and keep
- * their names.
+ * The cause of a step, such as an event, with the processes in its data renamed. Timers are part of
+ * a chart and keep their names.
  */
 function triggerWith(trigger: Trigger, names: ProcessNames): Trigger {
   switch (trigger.kind) {
@@ -360,14 +372,21 @@ function triggerWith(trigger: Trigger, names: ProcessNames): Trigger {
   }
 }
 
-/** A message or an observation that a step emits, in a form that can be compared with that of a permuted step. */
+/**
+ * A message or an observation that a step emits, in a form that can be compared with that of a
+ * permuted step.
+ */
 interface Emitted {
   /**
-   * A crash can cut a step short, for example between two durable writes. This numbers the stages of the step that such
-   * a crash can tell apart. Within one stage, the order of messages to different receivers doesn't matter.
+   * A crash can cut a step short, for example between two durable writes. This numbers the stages
+   * of the step that such a crash can tell apart. Within one stage, the order of messages to
+   * different receivers doesn't matter.
    */
   readonly stage: number;
-  /** The index of the process that receives this message, or -1 if this is an observation, which has no receiver. */
+  /**
+   * The index of the process that receives this message, or -1 if this is an observation, which has
+   * no receiver.
+   */
   readonly to: number;
   /** The number of this message in the table of all messages, or -1 if this is an observation. */
   readonly message: number;

@@ -6,35 +6,44 @@ import { SlotLists } from './slot-lists.ts';
 import { combinedHash } from '../../base/random.ts';
 
 /**
- * When data is hashed from the viewpoint of one process, `itself` replaces that process's name, and `another` replaces
- * the name of any other interchangeable process.
+ * When data is hashed from the viewpoint of one process, `itself` replaces that process's name, and
+ * `another` replaces the name of any other interchangeable process.
  */
 const itself = 1;
 const another = 2;
 
-/** These numbers go into the hash of a plain object and of a Set or Map, so that the two kinds get different hashes. */
+/**
+ * These numbers go into the hash of a plain object and of a Set or Map, so that the two kinds get
+ * different hashes.
+ */
 const hashTags = { record: 3, collection: 5 };
 
 /**
- * Computes the *color* of each interchangeable process in a state: a hash of the process's own data and of all places
- * where the state mentions the process. A color doesn't depend on the names of these processes, so it can be used to
- * sort them. Two processes with equal colors may still differ.
+ * Computes the *color* of each interchangeable process in a state: a hash of the process's own data
+ * and of all places where the state mentions the process. A color doesn't depend on the names of
+ * these processes, so it can be used to sort them. Two processes with equal colors may still
+ * differ.
  */
 export class ProcessColors {
   readonly #stateSlots: StateSlots;
-  /** For the name of each interchangeable process, the index of the group of processes with which it can be swapped. */
+  /**
+   * For the name of each interchangeable process, the index of the group of processes with which it
+   * can be swapped.
+   */
   readonly #groupOf: ReadonlyMap<string, number>;
   readonly #ids: ReadonlySet<unknown>;
   readonly #groups: Exchanges['groups'];
   /** The indices of all interchangeable processes. */
   readonly #indices: Int32Array;
   /**
-   * The cached hashes. For each slot of a state (such as a process or a channel) and each value of that slot, this
-   * holds 1 if the hashes are computed, followed by one hash for each interchangeable process.
+   * The cached hashes. For each slot of a state (such as a process or a channel) and each value of
+   * that slot, this holds 1 if the hashes are computed, followed by one hash for each
+   * interchangeable process.
    */
   readonly known: SlotLists;
   /**
-   * The cached hashes of each local state, by process and by local state. `#items` holds those of messages in flight.
+   * The cached hashes of each local state, by process and by local state. `#items` holds those of
+   * messages in flight.
    */
   readonly #locals: Int32Array[][] = [];
   readonly #items: Int32Array[] = [];
@@ -53,7 +62,10 @@ export class ProcessColors {
     );
   }
 
-  /** For each interchangeable process, a hash of how it occurs in a state. The next call reuses the array. */
+  /**
+   * For each interchangeable process, a hash of how it occurs in a state. The next call reuses the
+   * array.
+   */
   colorsOf(slots: Int32Array): Int32Array {
     const colors = this.#colors;
     const indices = this.#indices;
@@ -69,8 +81,9 @@ export class ProcessColors {
   }
 
   /**
-   * Makes the hashes ("colors") of processes more distinctive: mixes into each the hashes of the processes that occur
-   * in the same parts of the state, until that separates no more processes. This is known as color refinement.
+   * Makes the hashes ("colors") of processes more distinctive: mixes into each the hashes of the
+   * processes that occur in the same parts of the state, until that separates no more processes.
+   * This is known as color refinement.
    */
   refined(slots: Int32Array, before: Int32Array): Int32Array {
     let colors = before;
@@ -99,7 +112,10 @@ export class ProcessColors {
     return colors;
   }
 
-  /** The number of different hashes in each group of interchangeable processes, added up over the groups. */
+  /**
+   * The number of different hashes in each group of interchangeable processes, added up over the
+   * groups.
+   */
   #countOf(colors: Int32Array): number {
     let count = 0;
     for (const group of this.#groups) {
@@ -113,8 +129,8 @@ export class ProcessColors {
   }
 
   /**
-   * The position in the cache `known.lists[slot]` at which the hashes for a value begin, one for each interchangeable
-   * process. They are computed if the value is new.
+   * The position in the cache `known.lists[slot]` at which the hashes for a value begin, one for
+   * each interchangeable process. They are computed if the value is new.
    */
   #startOf(slot: number, value: number): number {
     const start = value * (this.#indices.length + 1) + 1;
@@ -132,9 +148,9 @@ export class ProcessColors {
   }
 
   /**
-   * Hashes the value of a slot of a state (such as a process or a channel) piece by piece, and passes the hashes of
-   * each piece to `add`. A piece is a local state or a message, for example. Pieces are hashed separately because many
-   * values share them.
+   * Hashes the value of a slot of a state (such as a process or a channel) piece by piece, and
+   * passes the hashes of each piece to `add`. A piece is a local state or a message, for example.
+   * Pieces are hashed separately because many values share them.
    */
   #compute(slot: number, value: number, add: (part: Int32Array) => void): void {
     const { processes, monitors, channels, inboxes, environmentSlot } = this.#stateSlots;
@@ -159,8 +175,8 @@ export class ProcessColors {
       }
       return;
     }
-    // The counts of faults aren't hashed. If processes differ only in these counts, `CanonicalOrder` tries every order
-    // of them.
+    // The counts of faults aren't hashed. If processes differ only in these counts,
+    // `CanonicalOrder` tries every order of them.
     if (slot === environmentSlot) return;
     const index = monitors.findIndex((_, at) => this.#stateSlots.monitorSlot(at) === slot);
     add(this.#hashAll([`monitor ${index}`, dataOf(monitors[index]!.state(value))]));
@@ -197,8 +213,8 @@ export class ProcessColors {
   }
 
   /**
-   * Hashes data from the viewpoint of the process `self`: the names of other interchangeable processes only count by
-   * their group.
+   * Hashes data from the viewpoint of the process `self`: the names of other interchangeable
+   * processes only count by their group.
    */
   #hash(data: unknown, self: string): number {
     if (typeof data === 'string') {
@@ -209,8 +225,8 @@ export class ProcessColors {
     if (typeof data !== 'object' || data === null) return hashText(String(data));
     let hash = 0;
     if (Array.isArray(data)) {
-      // A list of process names may stand for a set. Its order then depends on the names, so the hash must ignore the
-      // order.
+      // A list of process names may stand for a set. Its order then depends on the names, so the
+      // hash must ignore the order.
       const isSet = data.every((one) => this.#ids.has(one));
       for (const part of data) {
         hash = isSet
@@ -237,7 +253,10 @@ function dataOf({ snapshot, timers }: LocalState): unknown {
 }
 
 const textHashes = new Map<string, number>();
-/** The most strings whose hashes are cached. Strings can come from the model's data, so their number is unbounded. */
+/**
+ * The most strings whose hashes are cached. Strings can come from the model's data, so their number
+ * is unbounded.
+ */
 const textHashesMax = 100_000;
 
 function hashText(text: string): number {

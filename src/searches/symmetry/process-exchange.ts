@@ -13,32 +13,38 @@ import type { MessageAt } from '../../engine/system/obsolete-messages.ts';
 import type { ChannelSlot, StateSlots } from '../../engine/system/state-slots.ts';
 
 /**
- * A swap of two interchangeable processes. It maps each state, and each part of one, to its *image*, in which the two
- * processes have swapped places and names. Every permutation of processes is a sequence of such swaps.
+ * A swap of two interchangeable processes. It maps each state, and each part of one, to its
+ * *image*, in which the two processes have swapped places and names. Every permutation of processes
+ * is a sequence of such swaps.
  *
- * Cost: one table read per slot of a state (such as a process or a channel). Each image of a value is computed once.
+ * Cost: one table read per slot of a state (such as a process or a channel). Each image of a value
+ * is computed once.
  */
 export class Exchange {
   readonly permutation: ProcessPermutation;
   readonly #stateSlots: StateSlots;
   /**
-   * For each slot of a state (such as a process or a channel), the slot to which swapping the two processes moves its
-   * value.
+   * For each slot of a state (such as a process or a channel), the slot to which swapping the two
+   * processes moves its value.
    */
   #targets = new Int32Array(0);
   /**
-   * A cache: for each slot of a state (such as a process or a channel) and each value of that slot, the value after
-   * swapping the two processes plus one, or 0 if it isn't computed yet.
+   * A cache: for each slot of a state (such as a process or a channel) and each value of that slot,
+   * the value after swapping the two processes plus one, or 0 if it isn't computed yet.
    */
   readonly images: SlotLists;
   /**
-   * Called when states have gained parts, such as a new channel, and the cache `images` has grown for them. The cache
-   * has then moved in memory, so the WebAssembly code that reads it needs the new address.
+   * Called when states have gained parts, such as a new channel, and the cache `images` has grown
+   * for them. The cache has then moved in memory, so the WebAssembly code that reads it needs the
+   * new address.
    */
   onMoreSlots: (() => void) | undefined;
   /** A scratch buffer in which `apply` builds the permuted state. */
   #image = new Int32Array(0);
-  /** For each process and each of its local states, the number of the permuted local state, once it is computed. */
+  /**
+   * For each process and each of its local states, the number of the permuted local state, once it
+   * is computed.
+   */
   readonly #locals: number[][] = [];
   readonly #inboxes = new PairMap();
   readonly #items: number[] = [];
@@ -91,8 +97,9 @@ export class Exchange {
   }
 
   /**
-   * What the value of a slot of a state (such as a process or a channel) becomes when the two processes are swapped. If
-   * the swap moves the value to another slot, the result is numbered as a value of that slot.
+   * What the value of a slot of a state (such as a process or a channel) becomes when the two
+   * processes are swapped. If the swap moves the value to another slot, the result is numbered as a
+   * value of that slot.
    */
   value(slot: number, value: number): number {
     this.#targetsOf(slot + 1);
@@ -100,7 +107,8 @@ export class Exchange {
   }
 
   /**
-   * Like {@link value}, but faster: the caller must have made sure that `#targets` has an entry at the index `slot`.
+   * Like {@link value}, but faster: the caller must have made sure that `#targets` has an entry at
+   * the index `slot`.
    */
   #valueIn(slot: number, value: number): number {
     const images = this.images.lists[slot]!;
@@ -115,8 +123,8 @@ export class Exchange {
   }
 
   /**
-   * Swaps the two processes in a local state of the process at the index `process`. If that process is one of the two,
-   * the result is a local state of the other one.
+   * Swaps the two processes in a local state of the process at the index `process`. If that process
+   * is one of the two, the result is a local state of the other one.
    */
   local(process: number, local: number): number {
     this.#locals[process] ??= [];
@@ -135,7 +143,8 @@ export class Exchange {
       indices.map((index) => places[index]!).sort((one, other) => one - other);
     return there.numberOf({
       ...others,
-      // For a process that is down, only the durable data is renamed, because its restart discards the rest.
+      // For a process that is down, only the durable data is renamed, because its restart discards
+      // the rest.
       state: wake === undefined ? this.#renamedIn(there.declaration, state) : state,
       wake: wake && { ...wake, recovered: this.#renamed(wake.recovered) },
       blockedSenders: placesOf(blockedSenders),
@@ -155,22 +164,23 @@ export class Exchange {
   }
 
   /**
-   * Renames the processes in the data of a local state. What the state's actors may answer, such as the results of a
-   * promise, isn't renamed: it is read anew from the declaration of `owner`.
+   * Renames the processes in the data of a local state. What the state's actors may answer, such as
+   * the results of a promise, isn't renamed: it is read anew from the declaration of `owner`.
    */
   #renamedIn(
     owner: Pick<ProcessDeclaration, 'chart'> & DeclaredEnvironment,
     state: LocalState,
   ): LocalState {
     const image = withData(owner.chart, state, (data) => this.#renamed(data), owner);
-    // Renaming processes leaves each object in the data as it is, or replaces it with a new one. So if the original
-    // local state can be rebuilt exactly from its data, the renamed one can, too.
+    // Renaming processes leaves each object in the data as it is, or replaces it with a new one. So
+    // if the original local state can be rebuilt exactly from its data, the renamed one can, too.
     image.isRebuildable = state.isRebuildable;
     return image;
   }
 
   /**
-   * The number of the message that results from exchanging the two processes in a message's sender, receiver and data.
+   * The number of the message that results from exchanging the two processes in a message's sender,
+   * receiver and data.
    */
   message(message: number): number {
     const { messageTable } = this.#stateSlots;
@@ -198,14 +208,14 @@ export class Exchange {
     const { event, from, to } = messageTable.message(message);
     const sent = { ...this.#renamed(event), to: processes[places[to]!]!.declaration.id };
     const image = messageTable.number(places[from]!, sent);
-    // `item` is one number that encodes a message and its remaining delay. Replace the message by its counterpart with
-    // the two processes swapped, and keep the delay.
+    // `item` is one number that encodes a message and its remaining delay. Replace the message by
+    // its counterpart with the two processes swapped, and keep the delay.
     return item - messageTable.itemOf(message) + messageTable.itemOf(image);
   }
 
   /**
-   * For each slot of a state (such as a process or a channel), the slot to which swapping the two processes moves its
-   * value. The array has at least `slotCount` entries.
+   * For each slot of a state (such as a process or a channel), the slot to which swapping the two
+   * processes moves its value. The array has at least `slotCount` entries.
    */
   #targetsOf(slotCount: number): Int32Array {
     if (slotCount > this.#targets.length) this.#addSlots(slotCount);
@@ -272,8 +282,8 @@ export class Exchange {
     const { counters, workCounters } = faults;
     const { counts, spent, partition, down } = faults.record(value);
     return faults.numberOf({
-      // The counts of faults move with the swapped processes: if A had crashed once and B never, now B has crashed
-      // once.
+      // The counts of faults move with the swapped processes: if A had crashed once and B never,
+      // now B has crashed once.
       counts: counters.map(({ use, process }) => {
         const before = process === undefined ? undefined : this.permutation.places.indexOf(process);
         return counts[counters.findIndex((one) => one.use === use && one.process === before)] ?? 0;
@@ -288,7 +298,8 @@ export class Exchange {
   }
 
   /**
-   * The number of the partition that results from exchanging the two processes. Partitions are numbered from 1.
+   * The number of the partition that results from exchanging the two processes. Partitions are
+   * numbered from 1.
    *
    * @throws FaultlineError `FL404` if the model doesn't have the resulting partition.
    */
@@ -314,22 +325,28 @@ export class Exchange {
   }
 }
 
-/** The groups of interchangeable processes of a system, and the swaps of two processes within a group. */
+/**
+ * The groups of interchangeable processes of a system, and the swaps of two processes within a
+ * group.
+ */
 export class Exchanges {
   /** The indices of the processes of each group, ascending. */
   readonly groups: readonly (readonly number[])[];
   readonly #stateSlots: StateSlots;
   readonly #known: readonly (Exchange | undefined)[][];
   /**
-   * For each slot of a state (such as a process or a channel), how many of its values {@link complete} has permuted
-   * with all swaps of two processes.
+   * For each slot of a state (such as a process or a channel), how many of its values
+   * {@link complete} has permuted with all swaps of two processes.
    */
   readonly #completeCounts: number[] = [];
-  /** How many channels the system had when {@link addChannels} last added their permuted counterparts. */
+  /**
+   * How many channels the system had when {@link addChannels} last added their permuted
+   * counterparts.
+   */
   #channelCount = 0;
   /**
-   * Rises whenever the cache of a swap has grown because states have gained parts, such as a new channel. The addresses
-   * that the WebAssembly code has for these caches are then outdated.
+   * Rises whenever the cache of a swap has grown because states have gained parts, such as a new
+   * channel. The addresses that the WebAssembly code has for these caches are then outdated.
    */
   changeCount = 0;
 
@@ -381,14 +398,16 @@ export class Exchanges {
     return exchange;
   }
 
-  /** The swap of two processes, if {@link between} has made it already. The lower index comes first. */
+  /**
+   * The swap of two processes, if {@link between} has made it already. The lower index comes first.
+   */
   known(low: number, high: number): Exchange | undefined {
     return this.#known[low]![high];
   }
 
   /**
-   * Adds the permuted counterpart of each known channel. Call this before you permute a state that may use new
-   * channels.
+   * Adds the permuted counterpart of each known channel. Call this before you permute a state that
+   * may use new channels.
    */
   addChannels(): void {
     const { channels } = this.#stateSlots;
@@ -403,8 +422,8 @@ export class Exchanges {
   }
 
   /**
-   * Applies every swap of two processes to all known local states, channels and other parts of states, so that no later
-   * swap produces a new value.
+   * Applies every swap of two processes to all known local states, channels and other parts of
+   * states, so that no later swap produces a new value.
    */
   complete(): void {
     const { tables } = this.#stateSlots;
@@ -430,8 +449,8 @@ export class Exchanges {
   }
 
   /**
-   * The swaps of two processes that are adjacent in their group of interchangeable processes. Every permutation is a
-   * sequence of these swaps.
+   * The swaps of two processes that are adjacent in their group of interchangeable processes. Every
+   * permutation is a sequence of these swaps.
    */
   get ofNeighbors(): readonly Exchange[] {
     return this.groups.flatMap((group) =>

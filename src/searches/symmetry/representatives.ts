@@ -1,10 +1,12 @@
 /**
- * Symmetry reduction: merges states that differ only by a permutation of the processes of a `symmetric` role.
+ * Symmetry reduction: merges states that differ only by a permutation of the processes of a
+ * `symmetric` role.
  *
- * Proves: the same as the plain search for safety properties and deadlocks. It decides no liveness properties.
- * Rests on: these processes being interchangeable. Their initial states, their steps and the constraint are verified
- * during the search, and a difference is the error `FL404`. A property needn't be symmetric, because it is evaluated
- * for the permutations of each state, too.
+ * Proves: the same as the plain search for safety properties and deadlocks. It decides no liveness
+ * properties.
+ * Rests on: these processes being interchangeable. Their initial states, their steps and the
+ * constraint are verified during the search, and a difference is the error `FL404`. A property
+ * needn't be symmetric, because it is evaluated for the permutations of each state, too.
  */
 import { FaultlineError } from '../../base/errors.ts';
 import type { Check, StateTest } from '../../engine/explore/checks.ts';
@@ -25,8 +27,8 @@ import { differentStart } from './asymmetry-errors.ts';
 import { initialStates, slotKey, slotsNow, successorsOf } from '../../engine/system/steps.ts';
 
 /**
- * Returns a function that adds symmetry reduction to a `System`. If the search starts again, the next call remembers
- * the lists of process names whose order has turned out to matter.
+ * Returns a function that adds symmetry reduction to a `System`. If the search starts again, the
+ * next call remembers the lists of process names whose order has turned out to matter.
  */
 export function symmetryReduction(): (system: System) => CanonicalForm {
   let last: Representatives | undefined;
@@ -37,20 +39,21 @@ export function symmetryReduction(): (system: System) => CanonicalForm {
 }
 
 /**
- * A system that merges states that differ only by a permutation of symmetric processes. A search stores one
- * representative of each set of such states: see {@link CanonicalOrder}.
+ * A system that merges states that differ only by a permutation of symmetric processes. A search
+ * stores one representative of each set of such states: see {@link CanonicalOrder}.
  *
- * The user declares that processes are interchangeable, and this is verified: see {@link Interchangeability}.
- * Properties may single out a process: see {@link ImageSearch}.
+ * The user declares that processes are interchangeable, and this is verified: see
+ * {@link Interchangeability}. Properties may single out a process: see {@link ImageSearch}.
  *
- * Cost: a few table reads for each generated state, process and slot of a state (such as a process or a channel).
+ * Cost: a few table reads for each generated state, process and slot of a state (such as a process
+ * or a channel).
  * Source: Ip & Dill, "Better Verification through Symmetry", 1996.
  */
 class Representatives implements CanonicalForm {
   /**
-   * How the stored states are packed into 32-bit words. The system's own layout can change during a check, to fit
-   * permuted states that are never stored. This field adopts that change when the system next computes a step that it
-   * hasn't cached.
+   * How the stored states are packed into 32-bit words. The system's own layout can change during a
+   * check, to fit permuted states that are never stored. This field adopts that change when the
+   * system next computes a step that it hasn't cached.
    */
   layout: Layout;
   readonly #system: System;
@@ -61,15 +64,16 @@ class Representatives implements CanonicalForm {
   readonly #slots: [Int32Array, Int32Array] = [new Int32Array(0), new Int32Array(0)];
   readonly #images = new WeakMap<Check, ImageSearch>();
   /**
-   * How many steps the system had computed and cached when they were last checked to treat interchangeable processes
-   * alike. If `system.computed` differs, there are new steps to check.
+   * How many steps the system had computed and cached when they were last checked to treat
+   * interchangeable processes alike. If `system.computed` differs, there are new steps to check.
    */
   #verified = -1;
 
   /**
-   * @param orderedLists - The paths of the lists of process names whose order matters, as found by earlier searches.
-   * @throws FaultlineError `FL404` if no processes are interchangeable, or if only some of them can be affected by a
-   *   fault.
+   * @param orderedLists - The paths of the lists of process names whose order matters, as found by
+   *   earlier searches.
+   * @throws FaultlineError `FL404` if no processes are interchangeable, or if only some of them can
+   *   be affected by a fault.
    */
   constructor(system: System, orderedLists?: ReadonlySet<string>) {
     const { stateSlots } = system;
@@ -86,8 +90,8 @@ class Representatives implements CanonicalForm {
   }
 
   /**
-   * Whether a list of process names was treated as a set, although its order matters. The search then has to start
-   * again.
+   * Whether a list of process names was treated as a set, although its order matters. The search
+   * then has to start again.
    */
   get isMistaken(): boolean {
     return this.#charts.newOrderedLists.size > 0;
@@ -119,8 +123,8 @@ class Representatives implements CanonicalForm {
   }
 
   /**
-   * Permutes every known local state, channel and monitor state in advance, so that the packed form of a state has
-   * enough bits for the results.
+   * Permutes every known local state, channel and monitor state in advance, so that the packed form
+   * of a state has enough bits for the results.
    */
   settle(): void {
     this.#exchanges.complete();
@@ -153,10 +157,11 @@ class Representatives implements CanonicalForm {
   }
 
   /**
-   * Writes the successors of a state to `sink`. {@link represent} later puts the interchangeable processes of each
-   * successor into canonical order.
+   * Writes the successors of a state to `sink`. {@link represent} later puts the interchangeable
+   * processes of each successor into canonical order.
    *
-   * @throws FaultlineError `FL404` for a step that interchangeable processes don't take in the same way.
+   * @throws FaultlineError `FL404` for a step that interchangeable processes don't take in the same
+   *   way.
    */
   expand(words: Int32Array, offset: number, sink: Successors): void {
     const system = this.#system;
@@ -170,23 +175,26 @@ class Representatives implements CanonicalForm {
       this.#charts.verify();
       this.#verified = system.computed;
     }
-    // If this expansion has computed a new step, and the system now packs states into bits differently than the store,
-    // discard the successors and adopt the new packing below. The store may only switch during such an expansion.
+    // If this expansion has computed a new step, and the system now packs states into bits
+    // differently than the store, discard the successors and adopt the new packing below. The store
+    // may only switch during such an expansion.
     isValid &&= system.computed === computed || this.isTableNow;
-    // Put the processes of each successor into canonical order, but discard the results. This only tests that the
-    // results fit into the bits of a stored state, which `represent` later relies on.
+    // Put the processes of each successor into canonical order, but discard the results. This only
+    // tests that the results fit into the bits of a stored state, which `represent` later relies
+    // on.
     if (isValid && this.#arrangeAll(sink, count, false)) return;
     sink.count = count;
     this.#adoptLayout();
   }
 
   /**
-   * Computes the successors of a stored state while the system packs states into words differently than the store does.
-   * Returns whether all successors fit into the store's packing.
+   * Computes the successors of a stored state while the system packs states into words differently
+   * than the store does. Returns whether all successors fit into the store's packing.
    */
   #expandRepacked(words: Int32Array, offset: number, sink: Successors): boolean {
     const steps = this.#steps;
-    // Swapping processes may have produced new values, such as local states. Let the system adapt to them first.
+    // Swapping processes may have produced new values, such as local states. Let the system adapt
+    // to them first.
     this.#system.refresh();
     expandSlots(this.#system, slotsNow(this.#system, this.#read(words, offset, 0)), steps);
     const { layout } = this.#system;
@@ -206,8 +214,8 @@ class Representatives implements CanonicalForm {
   }
 
   /**
-   * Whether the stored states have the same bit layout that the `System` now uses. If so, the system's cached steps
-   * apply to them directly. Otherwise each state has to be converted first.
+   * Whether the stored states have the same bit layout that the `System` now uses. If so, the
+   * system's cached steps apply to them directly. Otherwise each state has to be converted first.
    */
   get isTableNow(): boolean {
     return this.layout === this.#system.layout;
@@ -218,14 +226,17 @@ class Representatives implements CanonicalForm {
     this.layout = this.#system.layout;
   }
 
-  /** Puts the interchangeable processes of each successor into canonical order, from the index `first` on. */
+  /**
+   * Puts the interchangeable processes of each successor into canonical order, from the index
+   * `first` on.
+   */
   represent(sink: Successors, first: number): void {
     if (!this.#arrangeAll(sink, first, true)) this.#adoptLayout();
   }
 
   /**
-   * Computes the canonical order of processes for the successors from the index `first` on. Returns whether all results
-   * fit into the packed form of a state.
+   * Computes the canonical order of processes for the successors from the index `first` on. Returns
+   * whether all results fit into the packed form of a state.
    *
    * @param writes - Whether to replace the successors by the results.
    */
@@ -255,7 +266,8 @@ class Representatives implements CanonicalForm {
   /**
    * The representative of a state: a copy with its interchangeable processes in canonical order.
    *
-   * @param taken - Receives the swaps of two processes that lead from the state to its representative.
+   * @param taken - Receives the swaps of two processes that lead from the state to its
+   *   representative.
    */
   arrange(slots: Int32Array, taken?: Exchange[]): Int32Array {
     this.#exchanges.addChannels();
@@ -301,8 +313,8 @@ class Representatives implements CanonicalForm {
   }
 
   /**
-   * Makes the test of the spec's `constraint` for a stored state, which stands for all its permutations. These must all
-   * give the same result.
+   * Makes the test of the spec's `constraint` for a stored state, which stands for all its
+   * permutations. These must all give the same result.
    *
    * @throws FaultlineError `FL404`, from the test, if they don't.
    */
@@ -326,8 +338,8 @@ class Representatives implements CanonicalForm {
   }
 
   /**
-   * The swaps of processes after which the last state or step of a path is one that `check` looks for, such as a
-   * violation. `check` must come from {@link everywhere}.
+   * The swaps of processes after which the last state or step of a path is one that `check` looks
+   * for, such as a violation. `check` must come from {@link everywhere}.
    */
   #exchangesFor(check: Check, path: readonly Int32Array[]): readonly Exchange[] | undefined {
     const states = path.slice(check.kind === 'step' ? -2 : -1);
@@ -335,8 +347,9 @@ class Representatives implements CanonicalForm {
   }
 
   /**
-   * Turns a path of stored states, each with its processes in canonical order, into a path that the system can really
-   * take. The result is permuted so that it ends in the violation or witness that was found.
+   * Turns a path of stored states, each with its processes in canonical order, into a path that the
+   * system can really take. The result is permuted so that it ends in the violation or witness that
+   * was found.
    *
    * Cost: one expansion for each step.
    */
@@ -353,9 +366,9 @@ class Representatives implements CanonicalForm {
       return states.filter((slots) => sameSlots(this.arrange(slots), wanted));
     };
     for (const state of path) way.push(nextLike(state)[0]!);
-    // Each stored state stands for all permutations of its processes, and any real path through such permutations will
-    // do. But if a final step into `last` follows, the violation or witness may depend on which step that is. So each
-    // step into a permutation of `last` is tried.
+    // Each stored state stands for all permutations of its processes, and any real path through
+    // such permutations will do. But if a final step into `last` follows, the violation or witness
+    // may depend on which step that is. So each step into a permutation of `last` is tried.
     const ways = last === undefined ? [way] : nextLike(last).map((end) => [...way, end]);
     const end = last ?? path.at(-1)!;
     for (const found of ways) {
@@ -369,14 +382,17 @@ class Representatives implements CanonicalForm {
     return [];
   }
 
-  /** The swaps of processes that turn the state `from` into `to`. The two states must be permutations of each other. */
+  /**
+   * The swaps of processes that turn the state `from` into `to`. The two states must be
+   * permutations of each other.
+   */
   #exchangesBetween(from: Int32Array, to: Int32Array): readonly Exchange[] {
     const there: Exchange[] = [];
     const back: Exchange[] = [];
     this.arrange(from, there);
     this.arrange(to, back);
-    // `back` has the swaps of processes that put `to` into canonical order. Each swap undoes itself, so the same swaps
-    // in reverse lead from the canonical order to `to`.
+    // `back` has the swaps of processes that put `to` into canonical order. Each swap undoes
+    // itself, so the same swaps in reverse lead from the canonical order to `to`.
     return [...there, ...back.toReversed()];
   }
 
@@ -412,8 +428,8 @@ class Representatives implements CanonicalForm {
   }
 
   /**
-   * Unpacks a state into an array that later calls reuse. There is one array for the state before a step (`side` 0),
-   * and one for the state after it.
+   * Unpacks a state into an array that later calls reuse. There is one array for the state before a
+   * step (`side` 0), and one for the state after it.
    */
   #read(words: Int32Array, offset: number, side: 0 | 1): Int32Array {
     const { layout } = this;
@@ -426,14 +442,14 @@ class Representatives implements CanonicalForm {
 }
 
 /**
- * The work, in about microseconds for each process, to put one state into canonical order, and to permute one cached
- * step.
+ * The work, in about microseconds for each process, to put one state into canonical order, and to
+ * permute one cached step.
  */
 const workPer = { state: 0.12, tableEntry: 3 };
 
 /**
- * The work that symmetry reduction adds to a search, given how many states the search has generated and how many steps
- * the system has cached.
+ * The work that symmetry reduction adds to a search, given how many states the search has generated
+ * and how many steps the system has cached.
  */
 export function workOfSymmetry({ stateSlots, computed }: System, generated: number): number {
   return stateSlots.processes.length * (generated * workPer.state + computed * workPer.tableEntry);

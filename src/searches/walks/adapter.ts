@@ -1,9 +1,10 @@
 /**
  * Random walks as a search that takes turns with the others.
  *
- * Proves: only what a trace shows, which is a violation or a witness. Walks that find nothing prove nothing, and a
- * trace need not be the shortest.
- * Rests on: the replay of each trace through XState, so a wrong step of the compiled system can't become a finding.
+ * Proves: only what a trace shows, which is a violation or a witness. Walks that find nothing prove
+ * nothing, and a trace need not be the shortest.
+ * Rests on: the replay of each trace through XState, so a wrong step of the compiled system can't
+ * become a finding.
  */
 import type { Pausable } from '../../engine/explore/pausable.ts';
 import { DataWork } from '../../engine/system/data-work.ts';
@@ -26,13 +27,13 @@ import { WalkedModel } from './walked-model.ts';
 /** The work of one step, for each process of the model. See `workOf` for the unit. */
 const stepWorkPerProcess = 3;
 /**
- * Walks are taken in series that share one compiled system. A series ends after this many steps or bytes, and its
- * cached local steps are dropped, so that memory stays bounded.
+ * Walks are taken in series that share one compiled system. A series ends after this many steps or
+ * bytes, and its cached local steps are dropped, so that memory stays bounded.
  */
 const seriesMax = { steps: 200_000, bytes: 2 ** 24 };
 /**
- * In a timed model, a series of walks may use this many times `seriesMax.bytes`, because a long walk has new local
- * states at each tick.
+ * In a timed model, a series of walks may use this many times `seriesMax.bytes`, because a long
+ * walk has new local states at each tick.
  */
 const timedBytesFactor = 4;
 /** Large contexts make steps slower. That extra work is measured once in this many steps. */
@@ -41,8 +42,8 @@ const stepsPerDataCharge = 16;
 const depths = [100, 100, 1000];
 
 /**
- * Random walks as a search that takes turns with the others. It never finishes, and can only find violations and
- * witnesses.
+ * Random walks as a search that takes turns with the others. It never finishes, and can only find
+ * violations and witnesses.
  */
 export class WalkSearch implements SlicedSearch {
   work = 0;

@@ -1,4 +1,7 @@
-/** The type of a function that chooses the next step of a random run, and the chooser for the random walks of the lab. */
+/**
+ * The type of a function that chooses the next step of a random run, and the chooser for the random
+ * walks of the lab.
+ */
 import { isFault } from '../../engine/system/action.ts';
 import { isSameState, type Run } from '../../traces/simulation/run.ts';
 import type { Enabled } from '../../traces/simulation/stepper.ts';
@@ -11,7 +14,10 @@ import type { Enabled } from '../../traces/simulation/stepper.ts';
  */
 export type Chooser<Step> = (enabled: readonly Step[]) => number | undefined;
 
-/** How a walk chooses steps: uniformly, or like an adversary that prefers faults and rarely visited states. */
+/**
+ * How a walk chooses steps: uniformly, or like an adversary that prefers faults and rarely visited
+ * states.
+ */
 export type WalkStrategy = 'random' | 'adversarial';
 
 /** How a walk chooses steps, and its source of randomness. */
@@ -24,7 +30,8 @@ export interface WalkRules {
 /**
  * Chooses among the steps that change the selected state of a session in the lab.
  *
- * The adversary takes a failure half of the time, and prefers states that the session has visited least.
+ * The adversary takes a failure half of the time, and prefers states that the session has visited
+ * least.
  */
 export function sessionChooser(session: Run, { strategy, fraction }: WalkRules): Chooser<Enabled> {
   return (enabled) => {

@@ -1,4 +1,7 @@
-/** The runs of `expectNoViolation`: fast-check draws a list of choices, and each list decides one run. */
+/**
+ * The runs of `expectNoViolation`: fast-check draws a list of choices, and each list decides one
+ * run.
+ */
 import type { WalkFinding } from './random-walk.ts';
 import type { Chooser } from './choosers.ts';
 import { declaredOf, type Model } from '../../protocol/model.ts';
@@ -27,11 +30,13 @@ export interface FoundInRun {
 }
 
 /**
- * One random choice that fast-check draws for a run: a priority order of all actions, and for how many steps it
- * applies.
+ * One random choice that fast-check draws for a run: a priority order of all actions, and for how
+ * many steps it applies.
  */
 export interface RunChoice {
-  /** A number from 0 to 2^31 - 1 that identifies an order of all actions: see {@link ChosenRuns}. */
+  /**
+   * A number from 0 to 2^31 - 1 that identifies an order of all actions: see {@link ChosenRuns}.
+   */
   readonly order: number;
   /** For how many steps of the run the priority order `order` picks the action, at least 1. */
   readonly times: number;
@@ -40,38 +45,45 @@ export interface RunChoice {
 /**
  * Runs a protocol according to a list of choices.
  *
- * A choice takes the first enabled action in its order. An order with an odd number groups actions of one kind, such as
- * delivering votes from any sender, so that all participants do the same. The relative order of two actions depends on
- * nothing else. Therefore, after some choices are removed, the others still take the same actions if possible, which
- * makes violating runs shrink.
+ * A choice takes the first enabled action in its order. An order with an odd number groups actions
+ * of one kind, such as delivering votes from any sender, so that all participants do the same. The
+ * relative order of two actions depends on nothing else. Therefore, after some choices are removed,
+ * the others still take the same actions if possible, which makes violating runs shrink.
  *
- * `Swarm` finds most bugs in fewer runs, but doesn't replace this method: it needs about ten times as many runs for
- * some bugs, such as the mutation `gives-up-before-logged` of the microservices.
+ * `Swarm` finds most bugs in fewer runs, but doesn't replace this method: it needs about ten times
+ * as many runs for some bugs, such as the mutation `gives-up-before-logged` of the microservices.
  *
  * Cost: one expansion per step. All runs share their cached local steps.
- * Source: Thaler & Ravishankar, "Using Name-Based Mappings to Increase Hit Rates", IEEE/ACM Transactions on Networking
- * 6(1), 1998: highest random weight.
+ * Source: Thaler & Ravishankar, "Using Name-Based Mappings to Increase Hit Rates", IEEE/ACM
+ * Transactions on Networking 6(1), 1998: highest random weight.
  */
 export class ChosenRuns {
   readonly model: Model;
   /** The number of steps in all runs. */
   steps = 0;
   /**
-   * The names of the liveness properties for which some run has shown a fair behavior, so that they were really tested.
+   * The names of the liveness properties for which some run has shown a fair behavior, so that they
+   * were really tested.
    */
   readonly judged = new Set<string>();
-  /** With a mutation, the first unexpected violation of another property than the one that the mutation names. */
+  /**
+   * With a mutation, the first unexpected violation of another property than the one that the
+   * mutation names.
+   */
   sideEffect: FoundInRun | undefined;
   readonly visited: VisitedParts | undefined;
   #runs = 0;
   readonly #walked: WalkedModel;
   readonly #faultWeight: number;
   readonly #stepsMax: number;
-  /** For each action id, the hashes of the action and of its kind, and its weight in random choices. */
+  /**
+   * For each action id, the hashes of the action and of its kind, and its weight in random choices.
+   */
   readonly #known: Record<'label' | 'kind' | 'weight', number>[] = [];
 
   /**
-   * @param limits - The maximum number of steps in a run, and the weight of a fault relative to other actions.
+   * @param limits - The maximum number of steps in a run, and the weight of a fault relative to
+   *   other actions.
    * @param visited - Collects the states and transitions that the runs visit.
    */
   constructor(
@@ -98,7 +110,9 @@ export class ChosenRuns {
     return this.walk((actions) => (isOver() ? undefined : pick(actions)));
   }
 
-  /** The compiled system. `walk` passes the ids of its actions to the function that chooses a step. */
+  /**
+   * The compiled system. `walk` passes the ids of its actions to the function that chooses a step.
+   */
   get system(): System {
     return this.#walked.system;
   }
@@ -116,8 +130,8 @@ export class ChosenRuns {
   }
 
   /**
-   * Sorts the indices of `actions` by a hash of each action. Unlike the order in which `walk` lists actions, this order
-   * doesn't depend on earlier runs.
+   * Sorts the indices of `actions` by a hash of each action. Unlike the order in which `walk` lists
+   * actions, this order doesn't depend on earlier runs.
    */
   rank(actions: readonly number[]): readonly number[] {
     const labels = actions.map((action) => (action === -1 ? 0 : this.#about(action).label));
@@ -153,7 +167,10 @@ export class ChosenRuns {
     return foundIn(finding);
   }
 
-  /** The trace of a violation, without unnecessary steps, replayed through XState. `isOver` ends the shortening. */
+  /**
+   * The trace of a violation, without unnecessary steps, replayed through XState. `isOver` ends the
+   * shortening.
+   */
   traceTo({ property, finding }: FoundInRun, isOver = () => false): Trace {
     return finish(shortenUntil(finish(this.#walked.traceTo(finding)), property, isOver));
   }
@@ -176,8 +193,8 @@ export class ChosenRuns {
   }
 
   /**
-   * The index in `actions` of the action that comes first in the priority order `order`. Undefined if all actions have
-   * the weight 0.
+   * The index in `actions` of the action that comes first in the priority order `order`. Undefined
+   * if all actions have the weight 0.
    */
   #first(order: number, actions: readonly number[]): number | undefined {
     const isOdd = order % 2 === 1;

@@ -1,28 +1,36 @@
 /**
- * The strategies that choose the steps of a random run whose processes are real code, so that the result of a step is
- * unknown until it is taken.
+ * The strategies that choose the steps of a random run whose processes are real code, so that the
+ * result of a step is unknown until it is taken.
  */
 import { allFaultKinds, type FaultKind, type RepairKind } from '../../protocol/faults.ts';
 import type { ProcessId } from '../../protocol/role.ts';
 import { Phases } from './pace.ts';
 import { pickByWeight, weighKind } from './weights.ts';
 
-/** The kinds of steps in a run whose processes are real code. `answer` is the completion of an asynchronous call. */
+/**
+ * The kinds of steps in a run whose processes are real code. `answer` is the completion of an
+ * asynchronous call.
+ */
 export type OfferKind =
   'deliver' | 'answer' | 'timeout' | 'stimulus' | 'tick' | RepairKind | FaultKind;
 
-/** A step that a run of real code could take next, described by what is known before the code runs. */
+/**
+ * A step that a run of real code could take next, described by what is known before the code runs.
+ */
 export interface StepOffer {
   /** The process that the step affects. Empty if the step affects all processes. */
   readonly process: ProcessId;
   /** The name of the step's message, timer, stimulus or call. */
   readonly type: string;
   /**
-   * Identifies a source of steps: equal for all messages from one process to another, and for all other steps of one
-   * process.
+   * Identifies a source of steps: equal for all messages from one process to another, and for all
+   * other steps of one process.
    */
   readonly channel: number;
-  /** For a message: its sender. `sentIn` is the position in the run of the step that sent the message. */
+  /**
+   * For a message: its sender. `sentIn` is the position in the run of the step that sent the
+   * message.
+   */
   readonly from?: ProcessId;
   readonly sentIn?: number;
   /** For a timer: the time until it is due. */
@@ -41,21 +49,24 @@ export interface ChosenMove<Own extends StepOffer = StepOffer> {
   readonly kind: OfferKind;
   readonly offer: Own;
   /**
-   * For a tick or a drift, the milliseconds that pass. For a timer, 1 if all clocks advance to its deadline. For other
-   * steps, a strategy leaves this field to the run, which uses it to pick a stimulus or the order of a list in a
-   * message.
+   * For a tick or a drift, the milliseconds that pass. For a timer, 1 if all clocks advance to its
+   * deadline. For other steps, a strategy leaves this field to the run, which uses it to pick a
+   * stimulus or the order of a list in a message.
    */
   readonly amount?: number;
   /**
-   * If given, the process crashes in the middle of this step, where the model allows that. The number selects the point
-   * in the step at which it crashes.
+   * If given, the process crashes in the middle of this step, where the model allows that. The
+   * number selects the point in the step at which it crashes.
    */
   readonly cut?: number | undefined;
 }
 
 /** What a strategy knows about its run. */
 export interface StrategyRules {
-  /** Returns a random number from 0 (included) to 1 (excluded). It is the strategy's only source of randomness. */
+  /**
+   * Returns a random number from 0 (included) to 1 (excluded). It is the strategy's only source of
+   * randomness.
+   */
   readonly fraction: () => number;
   readonly processes: readonly ProcessId[];
   /** The kinds of steps that the model has. */
@@ -69,8 +80,8 @@ export interface StrategyRules {
  * Chooses the next step. Undefined ends the run.
  *
  * @param stepCount - The number of steps so far.
- * @param achiever - The process that took the last step, if that step was a milestone: the process has emitted an
- *   observation, or has received a message that made it send to several processes.
+ * @param achiever - The process that took the last step, if that step was a milestone: the process
+ *   has emitted an observation, or has received a message that made it send to several processes.
  */
 export type Strategy = (
   offers: Offers,
@@ -81,8 +92,8 @@ export type Strategy = (
 /**
  * Draws a strategy for one run of real code, because no single strategy finds every bug soonest.
  *
- * Unlike `Swarm`, these strategies don't look at the result of a step before they choose it. Ordinary code can try a
- * step only by repeating the whole run, which is about 40 times slower.
+ * Unlike `Swarm`, these strategies don't look at the result of a step before they choose it.
+ * Ordinary code can try a step only by repeating the whole run, which is about 40 times slower.
  */
 export function drawStrategy(rules: StrategyRules): Strategy {
   const makers = [
@@ -98,8 +109,8 @@ export function drawStrategy(rules: StrategyRules): Strategy {
 }
 
 /**
- * Chooses the timer that is due first, and advances all clocks to its deadline. Timers that are declared as failures
- * are skipped.
+ * Chooses the timer that is due first, and advances all clocks to its deadline. Timers that are
+ * declared as failures are skipped.
  */
 export function findPunctualTimer<Own extends StepOffer>(
   offers: Offers<Own>,
@@ -111,7 +122,9 @@ export function findPunctualTimer<Own extends StepOffer>(
   return first && { kind: 'timeout', offer: first, amount: 1 };
 }
 
-/** The default relative probability of each kind of step. Deliveries dominate, and faults are rare. */
+/**
+ * The default relative probability of each kind of step. Deliveries dominate, and faults are rare.
+ */
 const usualWeights = {
   deliver: 70,
   answer: 30,
@@ -132,15 +145,18 @@ const usualWeights = {
 } satisfies Record<OfferKind, number>;
 
 /**
- * All kinds of steps in a run of real code. Don't change the order: the saved paths that repeat a failing run depend on
- * it.
+ * All kinds of steps in a run of real code. Don't change the order: the saved paths that repeat a
+ * failing run depend on it.
  */
 export const offerKinds = Object.keys(usualWeights) as readonly OfferKind[];
 
 const processKinds: readonly OfferKind[] = ['deliver', 'answer', 'timeout', 'stimulus'];
 const faults: ReadonlySet<OfferKind> = new Set(allFaultKinds);
 
-/** A strategy that draws the kind of each step by fixed weights, and then one step of that kind uniformly. */
+/**
+ * A strategy that draws the kind of each step by fixed weights, and then one step of that kind
+ * uniformly.
+ */
 function byWeights(random: RandomChoices, weights = usualWeights): Strategy {
   return (offers) => {
     const kind = random.pickKind(offers, (one) => weights[one]);
@@ -149,8 +165,8 @@ function byWeights(random: RandomChoices, weights = usualWeights): Strategy {
 }
 
 /**
- * A strategy in which stimuli come at once, asynchronous calls take long to complete, and timers and faults are rare.
- * So requests overlap inside the processes.
+ * A strategy in which stimuli come at once, asynchronous calls take long to complete, and timers
+ * and faults are rare. So requests overlap inside the processes.
  */
 function underLoad(random: RandomChoices): Strategy {
   const deliver = 1000;
@@ -160,11 +176,12 @@ function underLoad(random: RandomChoices): Strategy {
 }
 
 /**
- * A strategy that gives a priority to each channel, and to the timers, calls and stimuli of each process. The highest
- * priority runs until a random step demotes it, so others starve for a long time.
+ * A strategy that gives a priority to each channel, and to the timers, calls and stimuli of each
+ * process. The highest priority runs until a random step demotes it, so others starve for a long
+ * time.
  *
- * Source: Burckhardt, Kothari, Musuvathi & Nagarakatte, "A Randomized Scheduler with Probabilistic Guarantees of
- * Finding Bugs", ASPLOS 2010 (PCT).
+ * Source: Burckhardt, Kothari, Musuvathi & Nagarakatte, "A Randomized Scheduler with Probabilistic
+ * Guarantees of Finding Bugs", ASPLOS 2010 (PCT).
  */
 function byPriorities(random: RandomChoices): Strategy {
   const priorities: number[] = [];
@@ -188,8 +205,8 @@ function byPriorities(random: RandomChoices): Strategy {
       lowest -= 1;
       priorities[key] = lowest;
     } else if (kind !== 'deliver') {
-      // Unlike messages, timers and stimuli never run out. Lower their priority after each use, or they would starve
-      // everything else.
+      // Unlike messages, timers and stimuli never run out. Lower their priority after each use, or
+      // they would starve everything else.
       priorities[key] = lowest - random.fraction();
     }
     const own = offers.list(kind).filter((offer) => offer.channel === channel);
@@ -200,8 +217,9 @@ function byPriorities(random: RandomChoices): Strategy {
 const messageWeights = { from: 1, to: 1, avoided: { below: 0.15, weight: 0.05 } };
 
 /**
- * A strategy whose weights for the kinds of steps differ from run to run by orders of magnitude. They also change
- * during the run, which has calm periods and periods with slow messages: see {@link Phases}.
+ * A strategy whose weights for the kinds of steps differ from run to run by orders of magnitude.
+ * They also change during the run, which has calm periods and periods with slow messages: see
+ * {@link Phases}.
  */
 function inPhases(random: RandomChoices): Strategy {
   const phases = new Phases(Math.floor(random.fraction() * 2 ** 31));
@@ -227,28 +245,33 @@ function inPhases(random: RandomChoices): Strategy {
 }
 
 /**
- * The settings of {@link inRounds}, which divides a run into *rounds*. In each, one process gets a timeout, and only a
- * random group of processes exchanges messages.
+ * The settings of {@link inRounds}, which divides a run into *rounds*. In each, one process gets a
+ * timeout, and only a random group of processes exchanges messages.
  */
 const roundRules = {
   /**
-   * The chance that `inRounds` takes a step of a random kind, often a fault, before it picks the next group of
-   * processes that may communicate. Otherwise, it heals a partition and resumes a paused process.
+   * The chance that `inRounds` takes a step of a random kind, often a fault, before it picks the
+   * next group of processes that may communicate. Otherwise, it heals a partition and resumes a
+   * paused process.
    */
   randomStepChance: 0.2,
-  /** The most steps for which `inRounds` lets one group of processes communicate, before it picks the next group. */
+  /**
+   * The most steps for which `inRounds` lets one group of processes communicate, before it picks
+   * the next group.
+   */
   stepsMax: 40,
   /**
-   * If `inRounds` has picked this many groups of processes in a row without finding a possible step, it chooses the
-   * next step by the usual weights.
+   * If `inRounds` has picked this many groups of processes in a row without finding a possible
+   * step, it chooses the next step by the usual weights.
    */
   emptyRoundsMax: 5,
 };
 
 /**
- * A strategy that divides a run into *rounds*. In each, one process gets a timeout or a stimulus, and only the members
- * of a random group receive each other's messages. The round ends when the group has no messages left, or at a random
- * earlier step. Faults come between rounds. This builds long histories with changing quorums.
+ * A strategy that divides a run into *rounds*. In each, one process gets a timeout or a stimulus,
+ * and only the members of a random group receive each other's messages. The round ends when the
+ * group has no messages left, or at a random earlier step. Faults come between rounds. This builds
+ * long histories with changing quorums.
  */
 function inRounds(random: RandomChoices): Strategy {
   const { processes, faultWeight } = random.rules;
@@ -300,31 +323,32 @@ function inRounds(random: RandomChoices): Strategy {
 }
 
 /**
- * The settings of {@link atMilestones}, which isolates one process at a time, often right after it has achieved
- * something, such as becoming leader.
+ * The settings of {@link atMilestones}, which isolates one process at a time, often right after it
+ * has achieved something, such as becoming leader.
  */
 const milestoneRules = {
   /**
-   * When another process is isolated, the chance that the previously isolated one gets the next timeout, and so acts on
-   * its outdated data.
+   * When another process is isolated, the chance that the previously isolated one gets the next
+   * timeout, and so acts on its outdated data.
    */
   comebackChance: 0.8,
   /**
-   * When `atMilestones` isolates a process, it may plan some stimuli for that process as the next steps. It stops
-   * adding them once this many steps are planned.
+   * When `atMilestones` isolates a process, it may plan some stimuli for that process as the next
+   * steps. It stops adding them once this many steps are planned.
    */
   plannedMax: 3,
   /**
-   * When no message can be delivered, one chosen process gets a timeout. Before that, each of these happens with this
-   * chance: that process is isolated, another process is chosen, or the chosen process gets a stimulus.
+   * When no message can be delivered, one chosen process gets a timeout. Before that, each of these
+   * happens with this chance: that process is isolated, another process is chosen, or the chosen
+   * process gets a stimulus.
    */
   changeChance: 0.1,
 };
 
 /**
- * A strategy in which one process at a time is isolated from the network, and the others work undisturbed. A process
- * that reaches a milestone, such as becoming leader, is often the next to be isolated, before it can tell the others.
- * Its messages stay in flight.
+ * A strategy in which one process at a time is isolated from the network, and the others work
+ * undisturbed. A process that reaches a milestone, such as becoming leader, is often the next to be
+ * isolated, before it can tell the others. Its messages stay in flight.
  */
 function atMilestones(random: RandomChoices): Strategy {
   const { processes, faultWeight } = random.rules;
@@ -363,8 +387,8 @@ function atMilestones(random: RandomChoices): Strategy {
 }
 
 /**
- * A strategy in which messages are delivered at once and timers fire on time. Faults are spread over the run, and some
- * last for many timeouts.
+ * A strategy in which messages are delivered at once and timers fire on time. Faults are spread
+ * over the run, and some last for many timeouts.
  */
 function withOutages(random: RandomChoices): Strategy {
   const { stepsMax } = random.rules;
@@ -391,7 +415,10 @@ function withOutages(random: RandomChoices): Strategy {
 /** A kind of step, and the process that should take it if it can. */
 type PlannedStep = readonly [OfferKind, ProcessId?];
 
-/** The random draws that all strategies use, such as picking a step or deciding whether a crash interrupts it. */
+/**
+ * The random draws that all strategies use, such as picking a step or deciding whether a crash
+ * interrupts it.
+ */
 class RandomChoices {
   readonly rules: StrategyRules;
   readonly fraction: () => number;
@@ -417,14 +444,16 @@ class RandomChoices {
     return items[items.length < 2 ? 0 : Math.floor(this.fraction() * items.length)];
   }
 
-  /** An index, with a probability that is proportional to its weight. It is -1 if all weights are 0. */
+  /**
+   * An index, with a probability that is proportional to its weight. It is -1 if all weights are 0.
+   */
   pickIndex(weights: readonly number[]): number {
     return pickByWeight(weights, this.fraction());
   }
 
   /**
-   * Draws by weight a kind of step that is possible now. Listing the possible steps takes time, so only drawn kinds are
-   * listed.
+   * Draws by weight a kind of step that is possible now. Listing the possible steps takes time, so
+   * only drawn kinds are listed.
    */
   pickKind(offers: Offers, weigh: (kind: OfferKind) => number): OfferKind | undefined {
     const { kinds, faultWeight } = this.rules;
@@ -437,8 +466,8 @@ class RandomChoices {
   }
 
   /**
-   * Picks one of the possible steps at random, and draws its details, such as a crash in its middle. Undefined if there
-   * is none.
+   * Picks one of the possible steps at random, and draws its details, such as a crash in its
+   * middle. Undefined if there is none.
    */
   move(kind: OfferKind, offers: readonly StepOffer[], cutFactor = 1): ChosenMove | undefined {
     const offer = this.pick(offers);
@@ -449,7 +478,8 @@ class RandomChoices {
   }
 
   /**
-   * Removes entries from the front of the queue `planned` until one of them is a possible step, and returns that step.
+   * Removes entries from the front of the queue `planned` until one of them is a possible step, and
+   * returns that step.
    */
   moveAsPlanned(offers: Offers, planned: PlannedStep[]): ChosenMove | undefined {
     const [kind, process] = planned.shift() ?? [];

@@ -33,20 +33,28 @@ export interface WalkPlan {
   readonly guided: 'all' | 'half' | 'none';
 }
 
-/** The inputs of a series of random walks: the system, the checks to run, and how to choose steps. */
+/**
+ * The inputs of a series of random walks: the system, the checks to run, and how to choose steps.
+ */
 export interface RandomWalkOptions {
   readonly system: SteppedSystem;
   readonly checks: readonly WalkCheck[];
   readonly plan: WalkPlan;
-  /** If the walk chooses a state outside the constraint, it checks that state and then chooses another one. */
+  /**
+   * If the walk chooses a state outside the constraint, it checks that state and then chooses
+   * another one.
+   */
   readonly constraint?: StateTest | undefined;
   /** The relative probability of an action, 1 by default. Actions with 0 are never taken. */
   readonly weightOf?: (action: number) => number;
-  /** For a timed model: lets walks go on beyond `plan.depth`, and favors ticks, so that long timeouts can fire. */
+  /**
+   * For a timed model: lets walks go on beyond `plan.depth`, and favors ticks, so that long
+   * timeouts can fire.
+   */
   readonly pace?: TimedPace | undefined;
   /**
-   * Replaces the random choice. The function gets the ids of the enabled actions. No action leads to an initial
-   * state, so the first call gets a list with one -1 for each initial state.
+   * Replaces the random choice. The function gets the ids of the enabled actions. No action leads
+   * to an initial state, so the first call gets a list with one -1 for each initial state.
    */
   readonly pick?: Chooser<number>;
   /** Whether all walks should stop after this finding. */
@@ -65,15 +73,15 @@ export interface WalkProgress {
 }
 
 /**
- * Takes random steps from an initial state and checks every state and step on the way. It also checks the
- * infinite behaviors that each walk shows. It stores no states, so it can reach parts that an exhaustive
- * search can't, but it never knows whether it has seen everything.
+ * Takes random steps from an initial state and checks every state and step on the way. It also
+ * checks the infinite behaviors that each walk shows. It stores no states, so it can reach parts
+ * that an exhaustive search can't, but it never knows whether it has seen everything.
  *
  * Steps that change nothing aren't taken. `WalkGraph` has them for fairness.
  *
  * Cost: one expansion per step, and memory for one walk.
- * Source: West, "Protocol Validation by Random State Exploration", Protocol Specification, Testing and
- * Verification VI, 1986.
+ * Source: West, "Protocol Validation by Random State Exploration", Protocol Specification, Testing
+ * and Verification VI, 1986.
  */
 export class RandomWalk {
   readonly findings: WalkFinding[] = [];
@@ -85,7 +93,10 @@ export class RandomWalk {
   readonly #behaviors: readonly {
     readonly index: number;
     readonly check: BehaviorCheck;
-    /** For each distinct state of the current walk, which propositions of this liveness property are true, as bits. */
+    /**
+     * For each distinct state of the current walk, which propositions of this liveness property are
+     * true, as bits.
+     */
     labels: number[];
     judged: number;
   }[];
@@ -110,12 +121,17 @@ export class RandomWalk {
     );
   }
 
-  /** The current walk. If a check has thrown an error, the walk ends in the state that was being checked. */
+  /**
+   * The current walk. If a check has thrown an error, the walk ends in the state that was being
+   * checked.
+   */
   get walked(): Walked {
     return { path: [...this.#path], actions: [...this.#pathActions] };
   }
 
-  /** The numbers of walks, steps and distinct actions so far, and the length of the longest walk. */
+  /**
+   * The numbers of walks, steps and distinct actions so far, and the length of the longest walk.
+   */
   progress(): WalkProgress {
     return {
       walks: this.#walks,
@@ -136,7 +152,8 @@ export class RandomWalk {
   }
 
   /**
-   * How many walks contained a fair infinite behavior, and so have really tested the liveness check with this index.
+   * How many walks contained a fair infinite behavior, and so have really tested the liveness check
+   * with this index.
    */
   judgedFor(check: number): number {
     return this.#behaviors.find(({ index }) => index === check)?.judged ?? 0;
@@ -184,8 +201,8 @@ export class RandomWalk {
       const idle = stepper.idleSteps().map(({ id }) => id);
       this.#graph.expand(successors.actions.subarray(0, successors.count), idle);
     }
-    // If the deadlock that was just found stops all walks, still check the liveness properties on this last walk,
-    // because the deadlock may violate one of them, too.
+    // If the deadlock that was just found stops all walks, still check the liveness properties on
+    // this last walk, because the deadlock may violate one of them, too.
     if (this.ending !== undefined) this.#end();
     while (this.ending === undefined) {
       const item = this.#askChooser() ?? this.#drawItem();
@@ -214,8 +231,8 @@ export class RandomWalk {
   }
 
   /**
-   * Ends the walk, and checks the liveness properties on the infinite behaviors that can be built from its states and
-   * steps.
+   * Ends the walk, and checks the liveness properties on the infinite behaviors that can be built
+   * from its states and steps.
    */
   #end(): void {
     for (const behavior of this.#behaviors) {
@@ -238,7 +255,8 @@ export class RandomWalk {
   }
 
   /**
-   * The index of the successor that the option `pick` chooses, or -1 to end the walk. Undefined if there is no `pick`.
+   * The index of the successor that the option `pick` chooses, or -1 to end the walk. Undefined if
+   * there is no `pick`.
    */
   #askChooser(): number | undefined {
     const { pick } = this.#options;
@@ -264,8 +282,8 @@ export class RandomWalk {
   }
 
   /**
-   * Goes to a successor and checks it. If the successor is outside the constraint, the walk returns to the previous
-   * state, and the stepper no longer offers that successor.
+   * Goes to a successor and checks it. If the successor is outside the constraint, the walk returns
+   * to the previous state, and the stepper no longer offers that successor.
    *
    * @returns Whether the successor satisfies the constraint.
    */

@@ -1,6 +1,6 @@
 /**
- * Lists and checks the steps of all random runs over a compiled system: walks, the climb and the runs of conformance
- * tests.
+ * Lists and checks the steps of all random runs over a compiled system: walks, the climb and the
+ * runs of conformance tests.
  */
 import { Checker, type StateTest } from '../../engine/explore/checks.ts';
 import {
@@ -15,24 +15,27 @@ import { packedState, slotsNow, type SystemStep } from '../../engine/system/step
 import type { System } from '../../engine/system/system.ts';
 import { constraintOf } from '../../engine/system/time/horizon.ts';
 
-/** The part of a compiled `System` that `RunStepper` needs to list and check the steps from a state. */
+/**
+ * The part of a compiled `System` that `RunStepper` needs to list and check the steps from a state.
+ */
 export type SteppedSystem = TransitionSystem & Pick<System, 'action' | 'stutterNumbers'>;
 
 /**
- * Lists and checks the steps from one state at a time. The caller chooses among the steps, and keeps the run. An *item*
- * is the index of a step in `successors`. A check that finds something is reported by its index, and never runs again.
+ * Lists and checks the steps from one state at a time. The caller chooses among the steps, and
+ * keeps the run. An *item* is the index of a step in `successors`. A check that finds something is
+ * reported by its index, and never runs again.
  */
 export class RunStepper {
   /**
-   * The successors of the state that was expanded last, packed into bits. They stay valid until the next expansion, or
-   * until the system changes how it packs states.
+   * The successors of the state that was expanded last, packed into bits. They stay valid until the
+   * next expansion, or until the system changes how it packs states.
    */
   readonly successors = new Successors();
   readonly #system: SteppedSystem;
   readonly #checker: Checker;
   /**
-   * The state that was expanded last, as an array of values (`#slots`) and packed into bits (`#words`). Both are empty
-   * after `begin`.
+   * The state that was expanded last, as an array of values (`#slots`) and packed into bits
+   * (`#words`). Both are empty after `begin`.
    */
   #slots: Int32Array = noState;
   #words: Int32Array = noState;
@@ -57,8 +60,8 @@ export class RunStepper {
   }
 
   /**
-   * Expands a state, and lists its steps in the order of `successors`. For a step that changes nothing, `slots` is the
-   * array that was passed in, so `===` detects it.
+   * Expands a state, and lists its steps in the order of `successors`. For a step that changes
+   * nothing, `slots` is the array that was passed in, so `===` detects it.
    */
   stepsFrom(slots: Int32Array): readonly SystemStep[] {
     this.expand(slots);
@@ -83,8 +86,9 @@ export class RunStepper {
   }
 
   /**
-   * Checks the properties on the step with the index `item` in `successors`, unless it changes nothing, and then in the
-   * state after that step. `report` gets the index of each check that finds something.
+   * Checks the properties on the step with the index `item` in `successors`, unless it changes
+   * nothing, and then in the state after that step. `report` gets the index of each check that
+   * finds something.
    */
   check(item: number, report: (check: number) => void): void {
     const checker = this.#checker;
@@ -99,7 +103,8 @@ export class RunStepper {
   /**
    * Runs the deadlock checks on the state that was expanded last.
    *
-   * @param isShown - Confirms a finding. Pass it if you don't know yet that the state is deadlocked.
+   * @param isShown - Confirms a finding. Pass it if you don't know yet that the state is
+   *   deadlocked.
    */
   checkDeadlock(report: (check: number) => void, isShown?: (check: number) => boolean): void {
     for (const check of this.#checker.find('deadlock', packedState(this.#system, this.#slots), 0))
@@ -117,7 +122,8 @@ export class RunStepper {
 const noState = new Int32Array();
 
 /**
- * Compiles the test for the states from which a run may go on. Undefined if the model has no constraint and no horizon.
+ * Compiles the test for the states from which a run may go on. Undefined if the model has no
+ * constraint and no horizon.
  */
 export function compileConstraint(system: System): StateTest | undefined {
   const constraint = constraintOf(system.stateSlots.model);

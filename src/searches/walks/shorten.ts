@@ -1,6 +1,6 @@
 /**
- * Shortens a counterexample or a witness: it removes steps, and keeps each removal after which the trace still shows
- * the property.
+ * Shortens a counterexample or a witness: it removes steps, and keeps each removal after which the
+ * trace still shows the property.
  */
 import { finish, pausesAfter, type Pausable } from '../../engine/explore/pausable.ts';
 import { FaultlineError } from '../../base/errors.ts';
@@ -49,7 +49,8 @@ export interface ActionsTaken extends Pick<Trace, 'model' | 'initial'> {
 }
 
 /**
- * An action that an attempt to shorten a trace should take. `isRepeated` is true if it belongs to the cycle of a lasso.
+ * An action that an attempt to shorten a trace should take. `isRepeated` is true if it belongs to
+ * the cycle of a lasso.
  */
 interface PlannedAction {
   readonly action: Action;
@@ -64,27 +65,28 @@ interface Path {
 }
 
 /**
- * Replays a list of actions, skipping those that aren't enabled. Undefined if the resulting path no longer violates or
- * witnesses the property.
+ * Replays a list of actions, skipping those that aren't enabled. Undefined if the resulting path no
+ * longer violates or witnesses the property.
  */
 type Attempt = (actions: readonly PlannedAction[]) => Pausable<Path | undefined>;
 
 /**
- * Removes the steps of a trace that aren't needed to show a property. The trace can come from a random walk,
- * a simulation or another tool.
+ * Removes the steps of a trace that aren't needed to show a property. The trace can come from a
+ * random walk, a simulation or another tool.
  *
- * No single step of the result can be removed, unless the trace is so long (thousands of steps, or hundreds of ticks)
- * that trying them all would take too long. A breadth-first check may still find a shorter trace.
+ * No single step of the result can be removed, unless the trace is so long (thousands of steps, or
+ * hundreds of ticks) that trying them all would take too long. A breadth-first check may still find
+ * a shorter trace.
  *
- * @param property - The name of the property that the trace violates or, for a `reachable` property,
- * witnesses.
+ * @param property - The name of the property that the trace violates or, for a `reachable`
+ *   property, witnesses.
  * @returns A trace that shows the same, replayed through XState.
  * @throws FaultlineError `FL503` if the trace doesn't show the property.
  *
- * Cost: for n steps, of which k are needed, between about k · log n and n² attempts, each with up to n
- * expansions. The total is limited to about 2 million expansions.
- * Source: Zeller & Hildebrandt, "Simplifying and Isolating Failure-Inducing Input", IEEE Transactions on
- * Software Engineering 28(2), 2002, §3.
+ * Cost: for n steps, of which k are needed, between about k · log n and n² attempts, each with up
+ * to n expansions. The total is limited to about 2 million expansions.
+ * Source: Zeller & Hildebrandt, "Simplifying and Isolating Failure-Inducing Input", IEEE
+ * Transactions on Software Engineering 28(2), 2002, §3.
  *
  * @example
  * const { properties: found } = walkSync(twoPhaseCommit, { mutation: 'vote-not-logged', shorten: false });
@@ -125,8 +127,8 @@ export function* shortenInSlices(
     ? yield* withoutRepeats(yield* withoutTypes(whole, counted, work), counted, work)
     : whole;
   const loopless = yield* withoutLoops(lean, counted, work);
-  // A trace that waits for a long timeout needs its ticks, but few of the steps between them. So try to remove only the
-  // other steps first.
+  // A trace that waits for a long timeout needs its ticks, but few of the steps between them. So
+  // try to remove only the other steps first.
   const waits = loopless.actions.filter(isTick).length >= longWaitTicks;
   if (waits) work.stepsLeft = Math.min(work.stepsLeft, stepsWhileWaitingMax);
   const quiet = waits ? yield* withoutUnneeded(loopless, counted, work, isTick) : loopless;
@@ -141,7 +143,8 @@ export function* shortenInSlices(
 }
 
 /**
- * Like {@link shortenInSlices}, but stops trying once `isOver` returns true, and returns the shortest trace so far.
+ * Like {@link shortenInSlices}, but stops trying once `isOver` returns true, and returns the
+ * shortest trace so far.
  * @internal
  */
 export function* shortenUntil(
@@ -159,8 +162,9 @@ export function* shortenUntil(
 }
 
 /**
- * Like {@link shortenInSlices}, for a long, repetitive run of the climb, in about a second. Removing one repetition
- * changes the ids in all later ones, so a disabled action is replaced by one that differs only in its ids.
+ * Like {@link shortenInSlices}, for a long, repetitive run of the climb, in about a second.
+ * Removing one repetition changes the ids in all later ones, so a disabled action is replaced by
+ * one that differs only in its ids.
  *
  * @internal
  */
@@ -169,8 +173,8 @@ export function* shortenRounds(
   property: string,
   onSteps: (count: number) => void,
 ): Pausable<Trace> {
-  // Don't shorten if each attempt would need its own search for a goal, or would take seconds, or if the trace is so
-  // long that it mostly counts up to some number.
+  // Don't shorten if each attempt would need its own search for a goal, or would take seconds, or
+  // if the trace is so long that it mostly counts up to some number.
   if (
     hasTrait(trace.model.properties[property], 'needsGoalSearch') ||
     trace.steps.length > repetitiveRun.lengthMax ||
@@ -188,22 +192,23 @@ export function* shortenRounds(
 /** The steps that all attempts to shorten one trace may take together: about 10 seconds. */
 const stepsTakenMax = 2_000_000;
 /**
- * The limit that replaces `stepsTakenMax` for a trace that waits many ticks for a timeout. Once its loops are gone,
- * most of its other steps are polls that have to happen.
+ * The limit that replaces `stepsTakenMax` for a trace that waits many ticks for a timeout. Once its
+ * loops are gone, most of its other steps are polls that have to happen.
  */
 const stepsWhileWaitingMax = 1_000_000;
 /**
- * `shortenRounds` leaves a trace longer than `lengthMax` as it is, and its attempts take at most `stepsTakenMax` steps.
+ * `shortenRounds` leaves a trace longer than `lengthMax` as it is, and its attempts take at most
+ * `stepsTakenMax` steps.
  */
 const repetitiveRun = { lengthMax: 20_000, stepsTakenMax: 800_000 };
 /**
- * `shortenRounds` limits its effort by counting replayed steps. Computing a new local step, or a new entry in the
- * compiled system's tables, counts as this many of them.
+ * `shortenRounds` limits its effort by counting replayed steps. Computing a new local step, or a
+ * new entry in the compiled system's tables, counts as this many of them.
  */
 const stepsPerNew = { localStep: 100, tableEntry: 30 };
 /**
- * `withoutTypes` tries to remove all actions of one type from the whole run, then from its first 90%, then from its
- * first half.
+ * `withoutTypes` tries to remove all actions of one type from the whole run, then from its first
+ * 90%, then from its first half.
  */
 const leadingShares = [1, 0.9, 0.5];
 
@@ -212,13 +217,16 @@ interface Work {
   /** The number of steps that further attempts may still take. */
   stepsLeft: number;
   /**
-   * Whether an action with other ids may replace a disabled one: see {@link shortenRounds}. Attempts then meet many new
-   * states, which count as further steps.
+   * Whether an action with other ids may replace a disabled one: see {@link shortenRounds}.
+   * Attempts then meet many new states, which count as further steps.
    */
   readonly ignoresIds?: true;
 }
 
-/** Removes all actions of one type, such as an unrelated timer: from the whole run, or from its first part. */
+/**
+ * Removes all actions of one type, such as an unrelated timer: from the whole run, or from its
+ * first part.
+ */
 function* withoutTypes(whole: Path, attempt: Attempt, work: Work): Pausable<Path> {
   let best = whole;
   for (const part of leadingShares) {
@@ -236,8 +244,8 @@ function* withoutTypes(whole: Path, attempt: Attempt, work: Work): Pausable<Path
 }
 
 /**
- * Keeps only the first of equal stimuli that a process gets in a row. A run of the climb repeats many stimuli only to
- * raise a number.
+ * Keeps only the first of equal stimuli that a process gets in a row. A run of the climb repeats
+ * many stimuli only to raise a number.
  */
 function* withoutRepeats(whole: Path, attempt: Attempt, work: Work): Pausable<Path> {
   let best = whole;
@@ -294,7 +302,8 @@ function isTick({ action }: PlannedAction): boolean {
 }
 
 /**
- * Delta debugging: tries to remove ever smaller parts of a trace, and finally single actions, until each one is needed.
+ * Delta debugging: tries to remove ever smaller parts of a trace, and finally single actions, until
+ * each one is needed.
  */
 function* withoutUnneeded(
   whole: Path,
@@ -309,11 +318,12 @@ function* withoutUnneeded(
     const before = best;
     for (const { start, end } of partsToRemove(() => best.actions.length, size)) {
       if (work.stepsLeft <= 0) return best;
-      // Copying the remaining actions of a long run takes a millisecond, so allow a pause even if no attempt follows.
+      // Copying the remaining actions of a long run takes a millisecond, so allow a pause even if
+      // no attempt follows.
       if (best.actions.length > longRunSteps) yield 'in slice';
       const rest = best.actions.filter((one, at) => at < start || at >= end || isKept(one));
-      // Skip a candidate that equals the previous one: in a row of equal actions, it makes no difference which are
-      // removed.
+      // Skip a candidate that equals the previous one: in a row of equal actions, it makes no
+      // difference which are removed.
       if (rest.length === best.actions.length || areSame(rest, tried)) continue;
       tried = rest;
       yield;
@@ -332,11 +342,13 @@ function areSame(some: readonly PlannedAction[], others: readonly PlannedAction[
 }
 
 /**
- * One pass of delta debugging: the parts of a run that the caller tries to remove. It works from the end to the start,
- * because later steps depend on earlier ones.
+ * One pass of delta debugging: the parts of a run that the caller tries to remove. It works from
+ * the end to the start, because later steps depend on earlier ones.
  *
- * @param countSteps - The number of steps that are left. The number falls when the caller has removed a part.
- * @param stride - How far to move on from a part that is needed. Parts overlap if it is below `size`.
+ * @param countSteps - The number of steps that are left. The number falls when the caller has
+ *   removed a part.
+ * @param stride - How far to move on from a part that is needed. Parts overlap if it is below
+ *   `size`.
  */
 export function* partsToRemove(
   countSteps: () => number,
@@ -368,8 +380,8 @@ function attempts(
   if (!isLiveness(property)) return pathAttempts(system, replay, { name, property });
   const asLasso = lassoAttempts(system, replay, { name, property });
   if (cycle !== undefined) return asLasso;
-  // A liveness counterexample without a cycle either stays in its last state forever, or violates the property however
-  // it continues. Accept a shortened trace of either kind.
+  // A liveness counterexample without a cycle either stays in its last state forever, or violates
+  // the property however it continues. Accept a shortened trace of either kind.
   const asPath = pathAttempts(system, replay, { name, property });
   return function* (wanted) {
     return (yield* asLasso(wanted)) ?? (yield* asPath(wanted));
@@ -418,15 +430,18 @@ function lassoAttempts(
 }
 
 /**
- * Replays the actions that are enabled, to the end of the list or until `isEnough`. Undefined if the path would
- * continue from a state outside the constraint, where a check stops as well.
+ * Replays the actions that are enabled, to the end of the list or until `isEnough`. Undefined if
+ * the path would continue from a state outside the constraint, where a check stops as well.
  */
 type Replay = (
   wanted: readonly PlannedAction[],
   isEnough?: PathEndTest,
 ) => Pausable<Path | undefined>;
 
-/** While a trace is shortened, the steps of this many states are cached. The cache is emptied when it is full. */
+/**
+ * While a trace is shortened, the steps of this many states are cached. The cache is emptied when
+ * it is full.
+ */
 const knownStatesMax = 10_000;
 
 function replayingFrom(system: System, start: Int32Array, work: Work): Replay {
@@ -440,8 +455,8 @@ function replayingFrom(system: System, start: Int32Array, work: Work): Replay {
       ? stepsPerNew.localStep * system.localSteps + stepsPerNew.tableEntry * system.computed
       : 0;
   const sink = new Successors();
-  // Caches the steps from each state, because most attempts pass through the same states. The entry is undefined for a
-  // state outside the constraint.
+  // Caches the steps from each state, because most attempts pass through the same states. The entry
+  // is undefined for a state outside the constraint.
   const known = new Map<string, readonly SystemStep[] | undefined>();
   const keys = new WeakMap<Int32Array, string>();
   const stepsAfter = (path: readonly Int32Array[]) => {

@@ -6,18 +6,20 @@ import { partsToRemove } from './shorten.ts';
 /** The maximum number of steps in all attempts to shrink a run. */
 const shrinkingStepsMax = 40_000;
 /**
- * When steps are removed from a failing run, stretches of up to this many steps are tried in every length and at every
- * position. Longer stretches don't overlap, and their length is halved each time.
+ * When steps are removed from a failing run, stretches of up to this many steps are tried in every
+ * length and at every position. Longer stretches don't overlap, and their length is halved each
+ * time.
  */
 const smallPartMax = 4;
 
 /**
- * Removes steps from a failing run as long as it still fails: first all steps of one process, then halves, quarters and
- * so on. fast-check can only remove random choices, which changes what all later ones mean. Here the actions stay.
+ * Removes steps from a failing run as long as it still fails: first all steps of one process, then
+ * halves, quarters and so on. fast-check can only remove random choices, which changes what all
+ * later ones mean. Here the actions stay.
  *
  * Cost: usually a few attempts per step.
- * Source: Zeller & Hildebrandt, "Simplifying and Isolating Failure-Inducing Input", IEEE Transactions on Software
- * Engineering 28(2), 2002.
+ * Source: Zeller & Hildebrandt, "Simplifying and Isolating Failure-Inducing Input", IEEE
+ * Transactions on Software Engineering 28(2), 2002.
  *
  * @param attempt - Tests a run. Returns it up to the step that fails, or undefined if it passes.
  */
@@ -46,8 +48,9 @@ export async function shrinkRun(
       await remove((step) => step.process === process);
     }
   };
-  // Removing steps can change a message's payload, so a similar message has to replace it. Most failures need the one
-  // with the highest payload, such as the newest term, but some need a stale one.
+  // Removing steps can change a message's payload, so a similar message has to replace it. Most
+  // failures need the one with the highest payload, such as the newest term, but some need a stale
+  // one.
   for (preferred of ['highest', 'lowest'] as const) {
     // The last step is the one that fails, so it stays.
     await removeSteps(() => best.steps.length, remove, removeGroups, 1);
@@ -58,8 +61,8 @@ export async function shrinkRun(
  * Tries to remove halves of a run, then quarters and so on, until a whole pass has removed nothing.
  *
  * @param remove - Tries the run without some steps, and keeps it if it still fails.
- * @param removeGroups - Called at the start of each pass, to remove steps that belong together although they are far
- * apart.
+ * @param removeGroups - Called at the start of each pass, to remove steps that belong together
+ *   although they are far apart.
  * @param keptCount - The number of last steps that stay.
  */
 export async function removeSteps(
@@ -87,14 +90,14 @@ export async function removeSteps(
 }
 
 /**
- * Which of several similar messages replaces one that is no longer sent after steps were removed: that with the highest
- * or the lowest payload, such as a term.
+ * Which of several similar messages replaces one that is no longer sent after steps were removed:
+ * that with the highest or the lowest payload, such as a term.
  */
 type PreferredPayload = 'highest' | 'lowest';
 
 /**
- * Takes the actions of a run that are still possible. A message may have another payload now, such as a lower term, so
- * one of the same type between the same processes replaces it.
+ * Takes the actions of a run that are still possible. A message may have another payload now, such
+ * as a lower term, so one of the same type between the same processes replaces it.
  *
  * @param unchanged - The number of first steps that are known to be possible.
  */
@@ -119,8 +122,8 @@ function retake(
     const found =
       labeled.find((other) => other.label === label) ??
       labeled.find(({ step }) => (step.id === undefined) === (id === undefined)) ??
-      // In place of the original step, the shorter run may also deliver an old message that the chart ignores, because
-      // the implementation may react to it.
+      // In place of the original step, the shorter run may also deliver an old message that the
+      // chart ignores, because the implementation may react to it.
       (preferred === 'lowest' ? labeled[0] : undefined);
     if (found === undefined) continue;
     taken.push(found.step);

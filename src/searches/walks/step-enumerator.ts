@@ -1,6 +1,6 @@
 /**
- * Lists the steps that a conformance test can ask an implementation to take, each with what the chart does in that
- * step.
+ * Lists the steps that a conformance test can ask an implementation to take, each with what the
+ * chart does in that step.
  */
 import { modelOf, type Model } from '../../protocol/model.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
@@ -19,18 +19,29 @@ import { searchGraph } from '../../engine/explore/graph-search.ts';
 import { finish } from '../../engine/explore/pausable.ts';
 import { compileConstraint, RunStepper } from './run-stepper.ts';
 
-/** A step that a run of a conformance test can take, with what the chart of the affected process does in it. */
+/**
+ * A step that a run of a conformance test can take, with what the chart of the affected process
+ * does in it.
+ */
 export interface RunStep {
   readonly action: Action;
-  /** The id of the action. Undefined if the step leaves the state of the whole protocol unchanged. */
+  /**
+   * The id of the action. Undefined if the step leaves the state of the whole protocol unchanged.
+   */
   readonly id: number | undefined;
   /** The state after the step. */
   readonly slots: Int32Array;
-  /** The process that the step affects. Undefined for a tick, and for the start or end of a partition. */
+  /**
+   * The process that the step affects. Undefined for a tick, and for the start or end of a
+   * partition.
+   */
   readonly process: ProcessTable | undefined;
   /** The state of the affected process before the step. */
   readonly local: ProcessState | undefined;
-  /** What the chart of the affected process does. Undefined if the chart does nothing, as in a crash. */
+  /**
+   * What the chart of the affected process does. Undefined if the chart does nothing, as in a
+   * crash.
+   */
   readonly step: LocalStep | undefined;
 }
 
@@ -42,8 +53,8 @@ export interface ProtocolRun {
 }
 
 /**
- * Lists the steps that runs can take, one state at a time. They include the events that a chart ignores, because an
- * implementation must ignore them, too.
+ * Lists the steps that runs can take, one state at a time. They include the events that a chart
+ * ignores, because an implementation must ignore them, too.
  *
  * Cost: one expansion per state.
  */
@@ -52,8 +63,9 @@ export class StepEnumerator {
   /** The initial states. */
   readonly starts: readonly Int32Array[];
   /**
-   * The processes under test for which `listFrom` has left out a step in which an invoked actor, such as a promise,
-   * delivers its result. A conformance test can't make an implementation take such a step.
+   * The processes under test for which `listFrom` has left out a step in which an invoked actor,
+   * such as a promise, delivers its result. A conformance test can't make an implementation take
+   * such a step.
    */
   readonly answered = new Set<ProcessId>();
   /** Whether a process belongs to the role whose implementation is being tested. */
@@ -82,8 +94,9 @@ export class StepEnumerator {
   }
 
   /**
-   * The steps that a conformance test can take from a state. It can't dictate the result of an invoked actor, such as a
-   * promise, to the implementation. So steps that deliver such a result to a process under test are left out.
+   * The steps that a conformance test can take from a state. It can't dictate the result of an
+   * invoked actor, such as a promise, to the implementation. So steps that deliver such a result to
+   * a process under test are left out.
    *
    * @throws FaultlineError `FL2xx` if a chart throws an error in one of the steps.
    */
@@ -115,8 +128,8 @@ export class StepEnumerator {
   }
 
   /**
-   * The step in which a process receives a duplicate. A network that is a set can't hold a second copy, so it delivers
-   * the copy at once.
+   * The step in which a process receives a duplicate. A network that is a set can't hold a second
+   * copy, so it delivers the copy at once.
    */
   #takeDuplicate(action: Action, before: Int32Array, slot: number): LocalStep | undefined {
     const { model, processes } = this.system.stateSlots;
@@ -141,10 +154,11 @@ interface IgnoredEvent {
 }
 
 /**
- * Lists the events that can arrive at a process although the model has no action for them: stimuli that the chart
- * ignores, and in a network that keeps messages, ignored messages.
+ * Lists the events that can arrive at a process although the model has no action for them: stimuli
+ * that the chart ignores, and in a network that keeps messages, ignored messages.
  *
- * @param value - The process's entry in the state array, which encodes its local state and its inbox.
+ * @param value - The process's entry in the state array, which encodes its local state and its
+ *   inbox.
  */
 export function listIgnored(
   { stateSlots }: System,
@@ -167,14 +181,14 @@ export function listIgnored(
 }
 
 /**
- * The simpler protocol that a `refines` property compares with counts as large if its search exceeds these limits,
- * which take a few tenths of a second.
+ * The simpler protocol that a `refines` property compares with counts as large if its search
+ * exceeds these limits, which take a few tenths of a second.
  */
 const abstractLimits = { states: 20_000, localSteps: 5000 };
 
 /**
- * Removes the refinements whose abstract protocol is large. A refinement is judged against all abstract states, and a
- * conformance test must not wait for a long search of these states.
+ * Removes the refinements whose abstract protocol is large. A refinement is judged against all
+ * abstract states, and a conformance test must not wait for a long search of these states.
  */
 export function dropLargeRefinements(model: Model): Model {
   const kept = Object.entries(model.properties).filter(([, property]) => {

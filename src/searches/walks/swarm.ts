@@ -7,18 +7,19 @@ import { isOfTime, Phases, SplitRounds, type Pace } from './pace.ts';
 import { hashAction, weighKind, type WeightRange } from './weights.ts';
 
 /**
- * The share of runs in which the network is split and whole by turns (`SplitRounds`). The others alternate between calm
- * and troubled periods (`Phases`).
+ * The share of runs in which the network is split and whole by turns (`SplitRounds`). The others
+ * alternate between calm and troubled periods (`Phases`).
  */
 const roundsShare = 0.4;
 /**
- * If `SplitRounds` doesn't allow the chosen step yet, it splits or heals the network, and the step is chosen again.
- * This happens at most this many times in a row. Then the chosen step is taken anyway.
+ * If `SplitRounds` doesn't allow the chosen step yet, it splits or heals the network, and the step
+ * is chosen again. This happens at most this many times in a row. Then the chosen step is taken
+ * anyway.
  */
 const movesOnMax = 4;
 /**
- * Each run picks this `share` of the charts' transitions at random. Right after a process has taken one of them, the
- * weight of crashing that process is multiplied by `factor`.
+ * Each run picks this `share` of the charts' transitions at random. Right after a process has taken
+ * one of them, the weight of crashing that process is multiplied by `factor`.
  */
 const preferredCrash = { share: 0.2, factor: 30 };
 
@@ -26,7 +27,8 @@ const weightRanges = {
   fault: { from: 0.1, to: 0.002 },
   time: { from: 0.3, to: 0.009 },
   deliver: { from: 1, to: 1, avoided: { below: 0.15, weight: 0.05 } },
-  // Some runs almost never take one type of stimulus. If that is "vote no", for example, all participants vote yes.
+  // Some runs almost never take one type of stimulus. If that is "vote no", for example, all
+  // participants vote yes.
   stimulus: { from: 2, to: 0.1, avoided: { above: 0.65, weight: 0.005 } },
   other: { from: 2, to: 0.1 },
 } satisfies Record<string, WeightRange>;
@@ -34,14 +36,17 @@ const weightRanges = {
 /**
  * Chooses the steps of one run, with weights that differ from run to run.
  *
- * A uniform choice hardly ever gets far: some timer fires or some participant votes no before five have voted yes, and
- * all crashes are spent before there is anything to lose. Therefore:
+ * A uniform choice hardly ever gets far: some timer fires or some participant votes no before five
+ * have voted yes, and all crashes are spent before there is anything to lose. Therefore:
  *
- * - Each run has its own weight for each type of message, stimulus, timer and fault. They span orders of magnitude.
- * - Steps that take the same transitions share one weight, so a rare transition is as likely as a common one.
- * - Most runs have {@link Phases}, which find races. The others have {@link SplitRounds}, which find bugs that need a
- *   long history.
- * - Each run prefers to crash a process right after certain transitions, whose changes it may not have saved.
+ * - Each run has its own weight for each type of message, stimulus, timer and fault. They span
+ *   orders of magnitude.
+ * - Steps that take the same transitions share one weight, so a rare transition is as likely as a
+ *   common one.
+ * - Most runs have {@link Phases}, which find races. The others have {@link SplitRounds}, which
+ *   find bugs that need a long history.
+ * - Each run prefers to crash a process right after certain transitions, whose changes it may not
+ *   have saved.
  *
  * A choice depends only on the seed and on the run so far, not on earlier runs.
  *
@@ -114,8 +119,8 @@ export class Swarm {
   }
 
   /**
-   * A key that is equal for steps that share one weight: the same type of event, taking the same transitions from the
-   * same state.
+   * A key that is equal for steps that share one weight: the same type of event, taking the same
+   * transitions from the same state.
    */
   #findGroup(candidate: RunStep): number {
     const { action, process, local, step } = candidate;

@@ -6,37 +6,37 @@ import { combinedHash, drawFraction } from '../../base/random.ts';
 import { hashAction, weighKind } from './weights.ts';
 
 /**
- * Together, the walks of a series take at most this many steps beyond their usual maximum length. Each tick adds new
- * local states, which take memory.
+ * Together, the walks of a series take at most this many steps beyond their usual maximum length.
+ * Each tick adds new local states, which take memory.
  */
 const extraStepsMax = 100_000;
 /**
- * A walk that is extended to outlast a timeout ends after this many steps for each tick that it should last, even if
- * time has hardly passed.
+ * A walk that is extended to outlast a timeout ends after this many steps for each tick that it
+ * should last, even if time has hardly passed.
  */
 const stepsPerTickMax = 30;
 /**
- * If the model has a long timeout, a walk lasts this many times as long as that timeout, because the timer may be
- * started late in the walk.
+ * If the model has a long timeout, a walk lasts this many times as long as that timeout, because
+ * the timer may be started late in the walk.
  */
 const longWaitFactor = 1.8;
 /**
- * Walks that have to outlast a long timeout favor ticks from their first step. One in this many instead keeps the usual
- * weights until it has reached its usual length.
+ * Walks that have to outlast a long timeout favor ticks from their first step. One in this many
+ * instead keeps the usual weights until it has reached its usual length.
  */
 const usualWalkPeriod = 4;
 /**
- * In a walk that has to outlast the model's longest timeout, the rarest stimulus or fault occurs about once in this
- * many times that timeout.
+ * In a walk that has to outlast the model's longest timeout, the rarest stimulus or fault occurs
+ * about once in this many times that timeout.
  */
 const rarestPeriodInWaits = 4;
 
 /**
  * Lets the walks of a timed model last beyond its longest timeout or deadline.
  *
- * With equal chances for all actions, no lease of 450 ticks would ever expire: its holder would finish long before. So
- * a long walk mostly delivers on time, and gives each stimulus and fault a rate of its own, from once in a tick to less
- * than once in the walk.
+ * With equal chances for all actions, no lease of 450 ticks would ever expire: its holder would
+ * finish long before. So a long walk mostly delivers on time, and gives each stimulus and fault a
+ * rate of its own, from once in a tick to less than once in the walk.
  */
 export class TimedPace {
   readonly #system: System;
@@ -69,8 +69,8 @@ export class TimedPace {
   }
 
   /**
-   * Whether the current walk should go on beyond its usual depth, because it hasn't yet outlasted the model's longest
-   * timeout or deadline.
+   * Whether the current walk should go on beyond its usual depth, because it hasn't yet outlasted
+   * the model's longest timeout or deadline.
    */
   get goesOn(): boolean {
     const wait = this.#wait;
@@ -79,8 +79,8 @@ export class TimedPace {
   }
 
   /**
-   * The length in ticks of the longest timeout or deadline seen so far. 0 if no walk can outlast that wait, or if the
-   * walks have used up their extra steps.
+   * The length in ticks of the longest timeout or deadline seen so far. 0 if no walk can outlast
+   * that wait, or if the walks have used up their extra steps.
    */
   get #wait(): number {
     const { stateSlots } = this.#system;
@@ -90,8 +90,9 @@ export class TimedPace {
   }
 
   /**
-   * The weights of the enabled actions, chosen so that a walk outlasts the model's longest timeout. Undefined if the
-   * usual weights apply, as in the first steps of some walks: see `usualWalkPeriod`.
+   * The weights of the enabled actions, chosen so that a walk outlasts the model's longest timeout.
+   * Undefined if the usual weights apply, as in the first steps of some walks: see
+   * `usualWalkPeriod`.
    */
   weigh(actions: Int32Array): readonly number[] | undefined {
     const system = this.#system;

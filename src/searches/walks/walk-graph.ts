@@ -4,27 +4,34 @@ import { listedGraph } from '../../engine/explore/liveness/stored-graph.ts';
 import { sameSlots } from '../../engine/explore/transition-system.ts';
 
 /**
- * A liveness property, as a random walk checks it: on the infinite behaviors in the graph of the states that the walk
- * has visited.
+ * A liveness property, as a random walk checks it: on the infinite behaviors in the graph of the
+ * states that the walk has visited.
  */
 export interface BehaviorCheck {
-  /** Evaluates the propositions of the liveness property in a packed state, and returns one bit for each. */
+  /**
+   * Evaluates the propositions of the liveness property in a packed state, and returns one bit for
+   * each.
+   */
   readonly labelOf: (words: Int32Array, offset: number) => number;
   /** Looks for a fair behavior in the graph of a walk. */
   readonly search: (walked: WalkedPart) => BehaviorResult;
 }
 
 /**
- * The graph of the states that one walk has visited. `labels` has, for each state, the propositions of one liveness
- * property.
+ * The graph of the states that one walk has visited. `labels` has, for each state, the propositions
+ * of one liveness property.
  */
 export interface WalkedPart extends Pick<LassoQuestion, 'graph' | 'cycles' | 'labels'> {
-  /** The visited states by id, each as an array with one value for each process, monitor and channel. */
+  /**
+   * The visited states by id, each as an array with one value for each process, monitor and
+   * channel.
+   */
   readonly states: readonly Int32Array[];
 }
 
 /**
- * Whether the graph of a walk contains any fair behavior, and a fair lasso that violates the property, if there is one.
+ * Whether the graph of a walk contains any fair behavior, and a fair lasso that violates the
+ * property, if there is one.
  */
 export interface BehaviorResult {
   readonly isFair: boolean;
@@ -32,17 +39,23 @@ export interface BehaviorResult {
 }
 
 /**
- * The states that a walk has visited, the steps that it has taken between them, and the other enabled actions. Infinite
- * behaviors are found in it as in the graph of a complete search.
+ * The states that a walk has visited, the steps that it has taken between them, and the other
+ * enabled actions. Infinite behaviors are found in it as in the graph of a complete search.
  */
 export class WalkGraph {
-  /** The visited states by id, each as an array with one value for each process, monitor and channel. */
+  /**
+   * The visited states by id, each as an array with one value for each process, monitor and
+   * channel.
+   */
   readonly states: Int32Array[] = [];
-  /** The id of each state, by its hash. A different state with the same hash counts as new at each visit. */
+  /**
+   * The id of each state, by its hash. A different state with the same hash counts as new at each
+   * visit.
+   */
   readonly #numbers = new Map<number, number>();
   /**
-   * For each state, its steps as a flat list: the id of the next state, then the id of the action. For an enabled
-   * action that the walk didn't take, the next state is -1.
+   * For each state, its steps as a flat list: the id of the next state, then the id of the action.
+   * For an enabled action that the walk didn't take, the next state is -1.
    */
   readonly #steps: number[][] = [];
   #expandedCount = 0;
@@ -66,8 +79,8 @@ export class WalkGraph {
   }
 
   /**
-   * Records the actions that are enabled in the walk's last state: `moves`, whose next states aren't known yet, and
-   * `stutters`, which change nothing and so loop back to that state.
+   * Records the actions that are enabled in the walk's last state: `moves`, whose next states
+   * aren't known yet, and `stutters`, which change nothing and so loop back to that state.
    */
   expand(moves: Int32Array, stutters: readonly number[]): void {
     if (this.#last < this.#expandedCount) return;
@@ -78,8 +91,8 @@ export class WalkGraph {
   }
 
   /**
-   * The graph of the walk so far, in the form that the search for fair cycles needs, with the given label for each
-   * state.
+   * The graph of the walk so far, in the form that the search for fair cycles needs, with the given
+   * label for each state.
    */
   part(labels: readonly number[]): WalkedPart {
     const offsets = new Int32Array(this.states.length + 1);

@@ -1,4 +1,6 @@
-/** Compiles a model and its properties for random walks, and turns what a walk finds into a trace. */
+/**
+ * Compiles a model and its properties for random walks, and turns what a walk finds into a trace.
+ */
 import { ActionClasses } from '../../engine/verdict/fairness.ts';
 import { FaultlineError } from '../../base/errors.ts';
 import { isLiveness, type LivenessProperty, type Property } from '../../protocol/property.ts';
@@ -40,8 +42,8 @@ export class WalkedModel {
   }
 
   /**
-   * Creates the `TimedPace` that lets walks last until the long timeouts of a timed model fire. Undefined for a model
-   * without time.
+   * Creates the `TimedPace` that lets walks last until the long timeouts of a timed model fire.
+   * Undefined for a model without time.
    */
   pace(seed: number, depth: number): TimedPace | undefined {
     return this.system.stateSlots.isTimed ? new TimedPace(this.system, seed, depth) : undefined;
@@ -98,8 +100,8 @@ export class WalkedModel {
 function walkCheckOf(system: System, [name, property]: readonly [string, Property]): WalkCheck {
   if (!isLiveness(property)) return checkOf(system, [name, property], judges);
   const { violations: automaton, read, fairness, goal } = compileLiveness(system, name, property);
-  // Walks never judge an `alwaysReachable` property, because a single behavior can't show that its goal is out of
-  // reach.
+  // Walks never judge an `alwaysReachable` property, because a single behavior can't show that its
+  // goal is out of reach.
   if (goal !== undefined) {
     return { kind: 'behavior', labelOf: read, search: () => ({ isFair: false, found: undefined }) };
   }

@@ -6,25 +6,29 @@ import { actionType, fullLabelOf, roleOf, type Action } from '../../engine/syste
 import type { ProcessTable } from '../../engine/system/process-table.ts';
 import { handledEvent } from '../../engine/verdict/trace.ts';
 
-/** The weights that a kind of step can get: from `from` to `to`, with a uniformly distributed logarithm. */
+/**
+ * The weights that a kind of step can get: from `from` to `to`, with a uniformly distributed
+ * logarithm.
+ */
 export interface WeightRange {
   readonly from: number;
   readonly to: number;
   /**
-   * Each run draws a number from 0 to 1 for the kind of step. If that number is `below` or `above` these limits, the
-   * run avoids such steps by giving them this low `weight`.
+   * Each run draws a number from 0 to 1 for the kind of step. If that number is `below` or `above`
+   * these limits, the run avoids such steps by giving them this low `weight`.
    */
   readonly avoided?: { readonly below?: number; readonly above?: number; readonly weight: number };
 }
 
 /**
- * The weight of a kind of step in one run. Each run favors other kinds, so that it gets far in one direction.
+ * The weight of a kind of step in one run. Each run favors other kinds, so that it gets far in one
+ * direction.
  *
  * Source: Groce, Zhang, Eide, Chen & Regehr, "Swarm Testing", ISSTA 2012.
  *
  * @param fraction - A random number from 0 to 1 that is the same for the kind throughout the run.
- * @param variant - Another such number for a subgroup of the kind, such as messages with one payload. It multiplies the
- *   weight by up to `to / from`.
+ * @param variant - Another such number for a subgroup of the kind, such as messages with one
+ *   payload. It multiplies the weight by up to `to / from`.
  */
 export function weighKind(
   { from, to, avoided }: WeightRange,
@@ -36,7 +40,10 @@ export function weighKind(
   return from * (to / from) ** (fraction + variant);
 }
 
-/** Picks one of the first `count` indices, with a probability in proportion to its weight. -1 if all weights are 0. */
+/**
+ * Picks one of the first `count` indices, with a probability in proportion to its weight. -1 if all
+ * weights are 0.
+ */
 export function pickByWeight(
   weights: ArrayLike<number>,
   fraction: number,
@@ -53,22 +60,29 @@ export function pickByWeight(
 }
 
 /**
- * The hashes of a step's action, one for each way to group actions into kinds. Unlike the id of an action, a hash
- * doesn't depend on earlier runs.
+ * The hashes of a step's action, one for each way to group actions into kinds. Unlike the id of an
+ * action, a hash doesn't depend on earlier runs.
  */
 export const hashAction = {
-  /** Equal for actions with the same label, which includes the process and the payload. This is the finest grouping. */
+  /**
+   * Equal for actions with the same label, which includes the process and the payload. This is the
+   * finest grouping.
+   */
   label: hashing(({ action }) => fullLabelOf(action)),
   /** Equal for actions that differ only in their payload. */
   type: hashing(({ action }) => actionType(action)),
-  /** Equal for actions that differ only in their payload, and in which process of a role they affect. */
+  /**
+   * Equal for actions that differ only in their payload, and in which process of a role they
+   * affect.
+   */
   typeInRole: hashing(({ action, process }: ProcessStep) => {
     const event = action.kind === 'stimulus' ? action.event : 'message' in action && action.message;
     const name = action.kind === 'timeout' ? action.timer : event && event.type;
     return JSON.stringify([action.kind, process?.declaration.role ?? false, name]);
   }),
   /**
-   * Like `typeInRole`, but all drops at a role get one hash, whatever message they hit, and likewise for other faults.
+   * Like `typeInRole`, but all drops at a role get one hash, whatever message they hit, and
+   * likewise for other faults.
    */
   eventInRole: hashing(eventText),
   /** Like `eventInRole`, but tells processes apart. */

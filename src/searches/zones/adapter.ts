@@ -1,13 +1,14 @@
 /**
- * The zone search: stores a range of values for each time and counter, so that one stored state stands for many real
- * ones. See `docs/how-it-works/13-zones.md`.
+ * The zone search: stores a range of values for each time and counter, so that one stored state
+ * stands for many real ones. See `docs/how-it-works/13-zones.md`.
  *
- * Proves: that no run, of any length and with steps at any whole millisecond, violates a property. That includes
- * deadlocks and liveness, but not `refines`, `alwaysReachable` or a formula with `next`. If the model has budgets for
- * stimuli or timers, it covers the runs within them.
- * Rests on: the rewritten copy of each function doing what its original does, and on no time or counter reaching 10¹⁴.
- * Widening a zone only adds states, so it can't hide a violation. Code that zones can't represent, or a user's bound
- * that cuts off a run, rules out a proof. A counterexample only counts once it is replayed without zones.
+ * Proves: that no run, of any length and with steps at any whole millisecond, violates a property.
+ * That includes deadlocks and liveness, but not `refines`, `alwaysReachable` or a formula with
+ * `next`. If the model has budgets for stimuli or timers, it covers the runs within them.
+ * Rests on: the rewritten copy of each function doing what its original does, and on no time or
+ * counter reaching 10¹⁴. Widening a zone only adds states, so it can't hide a violation. Code that
+ * zones can't represent, or a user's bound that cuts off a run, rules out a proof. A counterexample
+ * only counts once it is replayed without zones.
  */
 import { zoneCoverage } from './coverage.ts';
 import { finish } from '../../engine/explore/pausable.ts';
@@ -51,49 +52,60 @@ interface ZoneSearchOptions {
   readonly statesMax: number | undefined;
   readonly bytesMax: number | undefined;
   /**
-   * Whether a bound of the user, such as a `constraint`, may cut off runs. Zones ignore such bounds, so they then
-   * decide no property.
+   * Whether a bound of the user, such as a `constraint`, may cut off runs. Zones ignore such
+   * bounds, so they then decide no property.
    */
   readonly isHeldBack: boolean;
   /**
-   * Whether to run even if zones can't decide the model, only to collect the durations with which the code compares
-   * times, such as the 15 s of a lease. Aging needs these thresholds.
+   * Whether to run even if zones can't decide the model, only to collect the durations with which
+   * the code compares times, such as the 15 s of a lease. Aging needs these thresholds.
    */
   readonly learns: boolean;
   /** The time of the user's horizon. A run that ends later isn't reported. */
   readonly lastTime: number | undefined;
-  /** Whether the zone search is the only search left, so that it has to report why it has stopped. */
+  /**
+   * Whether the zone search is the only search left, so that it has to report why it has stopped.
+   */
   readonly isAlone: () => boolean;
   /**
-   * Derives the result of each property, including its verdict, from the ledger entries that the zone search passes in.
+   * Derives the result of each property, including its verdict, from the ledger entries that the
+   * zone search passes in.
    */
   readonly resultsFrom: (ledger: Ledger) => readonly PropertyResult[];
 }
 
 /**
- * From this many zones on, the search reports that the model has many. The check concludes that a search which takes
- * time tick by tick would probably have too many states to finish.
+ * From this many zones on, the search reports that the model has many. The check concludes that a
+ * search which takes time tick by tick would probably have too many states to finish.
  */
 const manyZones = 10_000;
-/** The limit on the memory of zones. They are objects, and Node's heap is smaller than the computer's memory. */
+/**
+ * The limit on the memory of zones. They are objects, and Node's heap is smaller than the
+ * computer's memory.
+ */
 const heapBytesMax = 2 ** 29;
-/** If zones can't decide a model, they run for this much work (about microseconds) to collect thresholds for aging. */
+/**
+ * If zones can't decide a model, they run for this much work (about microseconds) to collect
+ * thresholds for aging.
+ */
 const thresholdWork = 200_000;
 /**
- * If only a widened zone violates a property, the real violation may need a counter to reach a high value. That is
- * reported if the code compares a counter with at least this constant. The climb reaches lower values
- * with real runs.
+ * If only a widened zone violates a property, the real violation may need a counter to reach a high
+ * value. That is reported if the code compares a counter with at least this constant. The climb
+ * reaches lower values with real runs.
  */
 const ceilingMin = 16;
 /**
- * A violation in a widened zone may be a bug that no other search finds, so the search asks for more work while it
- * stays below these limits. `constantsMax` limits the constants with which code compares counters. Many of them mean
- * that a counter is compared with an ordinary number that keeps growing, so the search wouldn't end.
+ * A violation in a widened zone may be a bug that no other search finds, so the search asks for
+ * more work while it stays below these limits. `constantsMax` limits the constants with which code
+ * compares counters. Many of them mean that a counter is compared with an ordinary number that
+ * keeps growing, so the search wouldn't end.
  */
 const suspicion = { constantsMax: 12, discreteStatesMax: 5000, workMax: 6_000_000 };
 
 /**
- * The search over zones. If it reaches the caller's limit on states or memory, it stops, and the other searches decide.
+ * The search over zones. If it reaches the caller's limit on states or memory, it stops, and the
+ * other searches decide.
  */
 export class ZoneSearch implements SlicedSearch {
   readonly localSteps = 0;
@@ -232,8 +244,8 @@ export class ZoneSearch implements SlicedSearch {
   }
 
   /**
-   * The ledger entries of the zone search: its traces, its proofs, and suspicions about the runs that it could neither
-   * replay nor rule out.
+   * The ledger entries of the zone search: its traces, its proofs, and suspicions about the runs
+   * that it could neither replay nor rule out.
    */
   #entries(): Ledger {
     const { proved, replays, steps, unconfirmed } = this.#run;
@@ -298,7 +310,10 @@ export class ZoneSearch implements SlicedSearch {
     return (this.#run.proof ?? this.#run).graph.effectsOverBudget.length > 0;
   }
 
-  /** The undecided properties for which a widened zone contains a violation or a witness, but no real run is known. */
+  /**
+   * The undecided properties for which a widened zone contains a violation or a witness, but no
+   * real run is known.
+   */
   get #suspects(): readonly string[] {
     const { hinted, open } = this.#run;
     return [...hinted].filter((name) => open.has(name));
@@ -310,9 +325,9 @@ export class ZoneSearch implements SlicedSearch {
   }
 
   /**
-   * Collects the concrete data that the tests for mistakes in the spec need, such as the test for misspelled names.
-   * Zones have no concrete data, so this replays the random walks and a run to each of `ZoneRun.coverageNodes`. If the
-   * check was interrupted, it skips the long runs.
+   * Collects the concrete data that the tests for mistakes in the spec need, such as the test for
+   * misspelled names. Zones have no concrete data, so this replays the random walks and a run to
+   * each of `ZoneRun.coverageNodes`. If the check was interrupted, it skips the long runs.
    */
   #audit(
     properties: SearchOutcome['properties'],
@@ -343,8 +358,8 @@ export class ZoneSearch implements SlicedSearch {
 }
 
 /**
- * Describes the growing list that has prevented a proof, if there is one. Any stimulus or timer that the search has
- * taken counts as a possible source of the growth.
+ * Describes the growing list that has prevented a proof, if there is one. Any stimulus or timer
+ * that the search has taken counts as a possible source of the growth.
  */
 function growingListOf({ obstacle, graph }: ZoneRun): ConfirmedGrowth | undefined {
   if (!(obstacle instanceof GrowingList)) return undefined;
@@ -354,7 +369,9 @@ function growingListOf({ obstacle, graph }: ZoneRun): ConfirmedGrowth | undefine
   return { what: obstacle.list, most: obstacle.size, isOfMessages: false, sources: () => sources };
 }
 
-/** Whether the search has taken more than `longRunSteps` steps to reach a node of the zone graph. */
+/**
+ * Whether the search has taken more than `longRunSteps` steps to reach a node of the zone graph.
+ */
 function isFar(node: ZoneNode): boolean {
   let count = 0;
   for (let { parent } = node; parent !== undefined && count <= longRunSteps; { parent } = parent)
@@ -362,13 +379,17 @@ function isFar(node: ZoneNode): boolean {
   return count > longRunSteps;
 }
 
-/** The likeliest reason why the zone search has left properties undecided. The report turns it into advice. */
+/**
+ * The likeliest reason why the zone search has left properties undecided. The report turns it into
+ * advice.
+ */
 function hindranceOf(run: ZoneRun): Hindrance | undefined {
   const { steps, proof, obstacle = [...run.unfollowed.values()][0] } = run;
   if (obstacle?.message.startsWith(needsFixedName) === true) return { kind: 'name' };
   if (obstacle !== undefined && !(obstacle instanceof UnboundedGrowth))
-    // If the reason quotes an expression, the report advises the user to only compare times and counters. Leave that
-    // advice out for a loop such as `i < version`, whose test is a comparison already.
+    // If the reason quotes an expression, the report advises the user to only compare times and
+    // counters. Leave that advice out for a loop such as `i < version`, whose test is a comparison
+    // already.
     return obstacle instanceof Unsupported && /^`(?!.* loops up to )/.test(obstacle.why)
       ? { kind: 'expression' }
       : undefined;
@@ -386,8 +407,8 @@ function hindranceOf(run: ZoneRun): Hindrance | undefined {
 }
 
 /**
- * Finds a collection in a context that probably keeps growing: it has had more different sizes than a list of processes
- * can have.
+ * Finds a collection in a context that probably keeps growing: it has had more different sizes than
+ * a list of processes can have.
  */
 function growingCollection({ known, model }: ZoneRun['steps']): Hindrance | undefined {
   const sizes = new Map<string, Set<number>>();

@@ -1,6 +1,6 @@
 /**
- * Runs a function on placeholders for unknown times and counters, once for each combination of answers to its
- * comparisons, and keeps the results in a decision tree.
+ * Runs a function on placeholders for unknown times and counters, once for each combination of
+ * answers to its comparisons, and keeps the results in a decision tree.
  *
  * Source: King, "Symbolic execution and program testing", 1976.
  */
@@ -11,21 +11,22 @@ import { constrained, type Zone } from './zone.ts';
 export interface ZoneVariable {
   readonly kind: 'time' | 'counter';
   /**
-   * The name of the field that stores the variable, such as `api.resourceVersion`. Empty for the constant zero, for
-   * clocks and for deadlines.
+   * The name of the field that stores the variable, such as `api.resourceVersion`. Empty for the
+   * constant zero, for clocks and for deadlines.
    */
   readonly field: string;
   readonly symbol: number;
   /**
-   * Set if the variable stands for a time that was rounded down to a multiple of 1000 ms. This is then the placeholder
-   * for the unknown time before rounding. Zones have no bounds for such a variable.
+   * Set if the variable stands for a time that was rounded down to a multiple of 1000 ms. This is
+   * then the placeholder for the unknown time before rounding. Zones have no bounds for such a
+   * variable.
    */
   readonly rounds?: number | undefined;
 }
 
 /**
- * Where the user's code has done something that zones can't represent, for the error message: an expression in a
- * function, or a whole step.
+ * Where the user's code has done something that zones can't represent, for the error message: an
+ * expression in a function, or a whole step.
  */
 export interface CodeSite {
   readonly text: string;
@@ -40,8 +41,9 @@ export class Unsupported extends Error {
   readonly #site: CodeSite | undefined;
 
   /**
-   * @param does - What the code does, such as "computes with a time". The report puts the expression from `site` in
-   *   front of these words. Without a `site`, pass a whole clause, such as "a property may throw an error".
+   * @param does - What the code does, such as "computes with a time". The report puts the
+   *   expression from `site` in front of these words. Without a `site`, pass a whole clause, such
+   *   as "a property may throw an error".
    */
   constructor(does: string, site?: CodeSite, variables: readonly ZoneVariable[] = []) {
     super(does);
@@ -49,7 +51,10 @@ export class Unsupported extends Error {
     this.variables = variables;
   }
 
-  /** The reason for the user, as a clause. It quotes the expression with its file and line, if they are known. */
+  /**
+   * The reason for the user, as a clause. It quotes the expression with its file and line, if they
+   * are known.
+   */
   get why(): string {
     if (this.#site === undefined) return this.message;
     const { text, code, offset = 0 } = this.#site;
@@ -67,7 +72,10 @@ interface Test {
   readonly most: number;
 }
 
-/** A comparison `plus - minus <= most` of unknown times or counters, with the answer that the user's code was given. */
+/**
+ * A comparison `plus - minus <= most` of unknown times or counters, with the answer that the user's
+ * code was given.
+ */
 export interface AnsweredTest extends Test {
   readonly isTrue: boolean;
 }
@@ -75,16 +83,16 @@ export interface AnsweredTest extends Test {
 const noGuesses: readonly AnsweredTest[] = [];
 
 /**
- * Whether a comparison involves a time that was rounded to seconds. A zone doesn't know where a second begins, so the
- * answer is guessed, and both answers are explored.
+ * Whether a comparison involves a time that was rounded to seconds. A zone doesn't know where a
+ * second begins, so the answer is guessed, and both answers are explored.
  */
 function isGuessed({ plus, minus }: Pick<Test, 'plus' | 'minus'>): boolean {
   return plus.rounds !== undefined || minus.rounds !== undefined;
 }
 
 /**
- * The answer to a comparison, if it follows from an answer that was guessed earlier for the same two variables. For
- * example, `a - b <= 0` implies `a - b <= 1000`.
+ * The answer to a comparison, if it follows from an answer that was guessed earlier for the same
+ * two variables. For example, `a - b <= 0` implies `a - b <= 1000`.
  */
 function impliedAnswer(
   guesses: readonly AnsweredTest[],
@@ -99,40 +107,49 @@ function impliedAnswer(
 }
 
 /**
- * The most comparisons of unknown times and counters that one call of the user's code may make, and the most branches
- * that it may have. The limit is needed because the search can't pause during a call.
+ * The most comparisons of unknown times and counters that one call of the user's code may make, and
+ * the most branches that it may have. The limit is needed because the search can't pause during a
+ * call.
  */
 const decisionsMax = 1000;
 
 /**
- * Answers each comparison of unknown times or counters while the user's code runs, and keeps the list of these answers.
+ * Answers each comparison of unknown times or counters while the user's code runs, and keeps the
+ * list of these answers.
  */
 export class Decider {
-  /** The part of the zone that agrees with the answers that the running code has been given to its comparisons. */
+  /**
+   * The part of the zone that agrees with the answers that the running code has been given to its
+   * comparisons.
+   */
   zone: Zone = [];
   variables: readonly ZoneVariable[] = [];
   readonly path: AnsweredTest[] = [];
   /**
-   * The answers that were guessed for comparisons of times in whole seconds, because a zone doesn't know where a second
-   * begins. They may be wrong for some or all values in the zone.
+   * The answers that were guessed for comparisons of times in whole seconds, because a zone doesn't
+   * know where a second begins. They may be wrong for some or all values in the zone.
    */
   guesses = noGuesses;
   refusal: Unsupported | undefined;
   /**
-   * The absolute values of the constants with which code has compared times and counters, such as 15000 for a lease.
+   * The absolute values of the constants with which code has compared times and counters, such as
+   * 15000 for a lease.
    */
   readonly thresholds = { time: new Set<number>(), counter: new Set<number>() };
-  /** The distances between two times at which a comparison changes its answer: 1000 for `age >= 1000`, and 1001 for `age > 1000`. */
+  /**
+   * The distances between two times at which a comparison changes its answer: 1000 for
+   * `age >= 1000`, and 1001 for `age > 1000`.
+   */
   readonly changesMs = new Set<number>();
   /**
-   * How often code has been run on unknown times and counters, and how many comparisons it has made. Both go into the
-   * estimate of the work.
+   * How often code has been run on unknown times and counters, and how many comparisons it has
+   * made. Both go into the estimate of the work.
    */
   readonly counts = { calls: 0, decisions: 0 };
 
   /**
-   * Whether `plus - minus <= most`. True if the zone allows both answers: the code is then run again later, with the
-   * answer false.
+   * Whether `plus - minus <= most`. True if the zone allows both answers: the code is then run
+   * again later, with the answer false.
    */
   decide(plus: ZoneVariable, minus: ZoneVariable, most: number): boolean {
     if (isGuessed({ plus, minus })) return this.#guess({ plus, minus, most });
@@ -163,7 +180,10 @@ export class Decider {
   }
 }
 
-/** A leaf of the decision tree of a function: the value that one branch returns, or the error that it throws. */
+/**
+ * A leaf of the decision tree of a function: the value that one branch returns, or the error that
+ * it throws.
+ */
 export interface Leaf<Value> {
   readonly value: Value | undefined;
   readonly error: Error | undefined;
@@ -180,16 +200,18 @@ type Tree<Value> = Leaf<Value> | Fork<Value>;
 export interface Case<Value> extends Leaf<Value> {
   readonly zone: Zone;
   /**
-   * The comparisons of times in whole seconds, such as `Math.floor(now / 1000) > expiresAt`, whose answers were guessed
-   * to get this result. A zone knows only differences of times, so it can't decide them. If there are any, the result
-   * is only possible, and other results apply to the same part of the zone.
+   * The comparisons of times in whole seconds, such as `Math.floor(now / 1000) > expiresAt`, whose
+   * answers were guessed to get this result. A zone knows only differences of times, so it can't
+   * decide them. If there are any, the result is only possible, and other results apply to the same
+   * part of the zone.
    */
   readonly guesses: readonly AnsweredTest[];
 }
 
 /**
- * What is collected on the way down a function's tree of comparisons: the results found so far, and the answers on the
- * current branch that were guessed. A zone can't decide some comparisons of times that were rounded to seconds.
+ * What is collected on the way down a function's tree of comparisons: the results found so far, and
+ * the answers on the current branch that were guessed. A zone can't decide some comparisons of
+ * times that were rounded to seconds.
  */
 interface Split<Value> {
   readonly variables: readonly ZoneVariable[];
@@ -198,8 +220,8 @@ interface Split<Value> {
 }
 
 /**
- * The results of a function that computes with unknown times and counters, as a tree with a branch for each answer to
- * its comparisons. A branch is computed when a zone first reaches it.
+ * The results of a function that computes with unknown times and counters, as a tree with a branch
+ * for each answer to its comparisons. A branch is computed when a zone first reaches it.
  */
 export class Cases<Value> {
   readonly #decider: Decider;
@@ -212,15 +234,17 @@ export class Cases<Value> {
   }
 
   /**
-   * The function's result if it compares no unknown times or counters. Undefined if it does, or if it hasn't run yet.
+   * The function's result if it compares no unknown times or counters. Undefined if it does, or if
+   * it hasn't run yet.
    */
   get constant(): Value | undefined {
     return this.#root !== undefined && 'value' in this.#root ? this.#root.value : undefined;
   }
 
   /**
-   * Splits a zone into parts in which the function has one result each. Comparisons of times that were rounded to
-   * seconds may need a guess. Results without such a guess come first, because they lead to real runs.
+   * Splits a zone into parts in which the function has one result each. Comparisons of times that
+   * were rounded to seconds may need a guess. Results without such a guess come first, because they
+   * lead to real runs.
    */
   split(zone: Zone, variables: readonly ZoneVariable[]): readonly Case<Value>[] {
     if (this.#root === undefined) this.#learnIn(zone, variables, noGuesses);
@@ -275,8 +299,8 @@ export class Cases<Value> {
   }
 
   /**
-   * The function's result, for use inside another function that is running on unknown times and counters. Each
-   * comparison of this function also becomes a branch of the outer function.
+   * The function's result, for use inside another function that is running on unknown times and
+   * counters. Each comparison of this function also becomes a branch of the outer function.
    */
   value(): Value {
     const start = this.#decider.path.length;
@@ -292,7 +316,8 @@ export class Cases<Value> {
   /**
    * Runs the function, and adds the branch that it takes to the decision tree.
    *
-   * @param start - How many of the first comparisons in `Decider.path` were made by the functions that call this one.
+   * @param start - How many of the first comparisons in `Decider.path` were made by the functions
+   *   that call this one.
    */
   #learn(start: number): Leaf<Value> {
     const { path } = this.#decider;

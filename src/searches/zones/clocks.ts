@@ -1,7 +1,7 @@
 /**
- * How time passes in a zone. Each clock that drifts is a variable, which never goes back, and stays near the true time.
- * A zone can't limit the rate of a clock or count how often it drifts, so a zone also contains states that no real run
- * reaches.
+ * How time passes in a zone. Each clock that drifts is a variable, which never goes back, and stays
+ * near the true time. A zone can't limit the rate of a clock or count how often it drifts, so a
+ * zone also contains states that no real run reaches.
  */
 import { canFail } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
@@ -18,8 +18,8 @@ import {
 } from './zone.ts';
 
 /**
- * A limit on waiting: time may only pass while `x[clock] - x[end] <= slack`, where `clock` and `end` are indices of
- * variables.
+ * A limit on waiting: time may only pass while `x[clock] - x[end] <= slack`, where `clock` and
+ * `end` are indices of variables.
  */
 export interface Deadline {
   readonly clock: number;
@@ -29,10 +29,16 @@ export interface Deadline {
 
 /** The clocks of a model as variables of zones, and the operations that let time pass in a zone. */
 export class ZoneClocks {
-  /** The first variables of each zone: the constant zero, the true time, and the clocks of the `drifting` processes. */
+  /**
+   * The first variables of each zone: the constant zero, the true time, and the clocks of the
+   * `drifting` processes.
+   */
   readonly variables: readonly ZoneVariable[];
   readonly drifting: readonly string[];
-  /** The indices of the variables that advance with time: the true time, and the clock of each drifting process. */
+  /**
+   * The indices of the variables that advance with time: the true time, and the clock of each
+   * drifting process.
+   */
   readonly clocks: readonly number[];
   /** The most milliseconds by which a drifting clock can differ from the true time. */
   readonly driftMs: number;
@@ -54,8 +60,8 @@ export class ZoneClocks {
   }
 
   /**
-   * The variable that `Date.now()` reads in a process: the process's own clock if it may drift, and otherwise the true
-   * time.
+   * The variable that `Date.now()` reads in a process: the process's own clock if it may drift, and
+   * otherwise the true time.
    */
   clockOf(process: string): ZoneVariable {
     return this.variables[this.#indexOf(process)]!;
@@ -66,8 +72,9 @@ export class ZoneClocks {
   }
 
   /**
-   * How far time may pass while a timer is running, given the index `end` of the variable for its deadline. A drifting
-   * clock can move by two ticks at once, so it may pass the deadline by one tick.
+   * How far time may pass while a timer is running, given the index `end` of the variable for its
+   * deadline. A drifting clock can move by two ticks at once, so it may pass the deadline by one
+   * tick.
    */
   timerDeadlines(process: string, end: number): readonly Deadline[] {
     const clock = this.#indexOf(process);
@@ -79,8 +86,8 @@ export class ZoneClocks {
   }
 
   /**
-   * The zones that are reachable from a zone by letting time pass. No time can pass while a timer or a message is
-   * overdue, as after a pause, so such states get a zone of their own.
+   * The zones that are reachable from a zone by letting time pass. No time can pass while a timer
+   * or a message is overdue, as after a pause, so such states get a zone of their own.
    */
   after(zone: Zone, deadlines: readonly Deadline[]): readonly Zone[] {
     const n = dimensionOf(zone);
@@ -93,7 +100,10 @@ export class ZoneClocks {
     return zones;
   }
 
-  /** Shifts a zone one millisecond forward or backward in time. Meanwhile, a drifting clock moves by 0 to 2 ms. */
+  /**
+   * Shifts a zone one millisecond forward or backward in time. Meanwhile, a drifting clock moves by
+   * 0 to 2 ms.
+   */
   shifted(zone: Zone, ms: 1 | -1, deadlines: readonly Deadline[]): Zone | undefined {
     const n = dimensionOf(zone);
     const moved = (at: number) => (at > 0 && at <= this.clocks.length ? ms : 0);
@@ -110,20 +120,27 @@ export class ZoneClocks {
     return point.map((value, at) => (at > 0 && at <= this.clocks.length ? value + ms : value));
   }
 
-  /** The update that advances all clocks by `ms` milliseconds without drift, for a zone with `size` variables. */
+  /**
+   * The update that advances all clocks by `ms` milliseconds without drift, for a zone with `size`
+   * variables.
+   */
   update(size: number, ms: number): Update {
     const sources = Array.from({ length: size }, (_, at) => at);
     return { sources, offsets: sources.map((at) => (this.clocks.includes(at) ? ms : 0)) };
   }
 
-  /** The zones from which a real run may get into `zone` without a step, by letting some time or no time pass. */
+  /**
+   * The zones from which a real run may get into `zone` without a step, by letting some time or no
+   * time pass.
+   */
   before(zone: Zone, deadlines: readonly Deadline[]): readonly Zone[] {
     const onClocks = (slack: number) =>
       deadlines.map((one) => (one.clock === nowIndex ? one : { ...one, slack }));
     const timely = this.#timely(zone, onClocks(0));
-    // Time can't pass while a timer is due, even if its drifting clock would stand still. So a wait must start before
-    // each such deadline, which the slack -1 ensures. With drift, a wait also takes at least a millisecond, hence the
-    // shift by -1. Otherwise a clock would jump between two steps of one instant.
+    // Time can't pass while a timer is due, even if its drifting clock would stand still. So a wait
+    // must start before each such deadline, which the slack -1 ensures. With drift, a wait also
+    // takes at least a millisecond, hence the shift by -1. Otherwise a clock would jump between two
+    // steps of one instant.
     const last = timely && this.driftMs > 0 ? this.shifted(timely, -1, onClocks(-1)) : timely;
     const earlier = last && this.#timely(unbounded(last, this.clocks, 'below'), onClocks(-1));
     return [
@@ -152,8 +169,8 @@ export class ZoneClocks {
 }
 
 /**
- * Lets time pass in a zone up to the first deadline, in the usual case that no clock drifts and nothing is overdue.
- * Only the upper bounds of the current time change. Cost: O(n²).
+ * Lets time pass in a zone up to the first deadline, in the usual case that no clock drifts and
+ * nothing is overdue. Only the upper bounds of the current time change. Cost: O(n²).
  */
 function untilFirstEnd(zone: Zone, deadlines: readonly Deadline[]): Zone {
   const n = dimensionOf(zone);
@@ -167,7 +184,10 @@ function untilFirstEnd(zone: Zone, deadlines: readonly Deadline[]): Zone {
   return later;
 }
 
-/** The milliseconds until the next deadline, given the value of each variable in `point`, if no clock drifts. */
+/**
+ * The milliseconds until the next deadline, given the value of each variable in `point`, if no
+ * clock drifts.
+ */
 export function timeLeftAt(point: readonly number[], deadlines: readonly Deadline[]): number {
   const left = deadlines.map(
     ({ clock, end, slack }) => point[end]! - point[clock]! + (clock === nowIndex ? slack : 0),

@@ -6,7 +6,8 @@ import { marksOf, partKey, type CoverageLog } from '../coverage-log.ts';
 import { coverageOfSearch, type SpecCoverage } from '../exercised-parts.ts';
 
 /**
- * Measures which parts of the spec the zone search has exercised. After a proof, no run exercises the other parts.
+ * Measures which parts of the spec the zone search has exercised. After a proof, no run exercises
+ * the other parts.
  *
  * @param system - Any `System` that was built from the model.
  */
@@ -24,8 +25,8 @@ export function zoneCoverage(
     },
     isEver: (_, holds) => run.mayBeTrue(holds),
   });
-  // `system` only knows the stimuli that replayed runs have met, and mistakes any other event of a `stimuli` function
-  // for a message. Such a "message" must not be reported as unexercised.
+  // `system` only knows the stimuli that replayed runs have met, and mistakes any other event of a
+  // `stimuli` function for a message. Such a "message" must not be reported as unexercised.
   const stimuli = items
     .filter(({ kind }) => kind === 'stimulus')
     .map((one) => partKey({ ...one, kind: 'message' }));
@@ -42,8 +43,8 @@ function markEdges(run: ZoneRun, log: CoverageLog): void {
     if (run.steps.waits.drifting.includes(id)) log.mark({ kind: 'fault', role, name: 'drift' });
   for (const { process, action, locals } of (run.proof ?? run).graph.effects) {
     if (typeof action === 'number') continue;
-    // Computing a crash also computes the chart's restart that would follow. That restart must not count as exercised
-    // yet.
+    // Computing a crash also computes the chart's restart that would follow. That restart must not
+    // count as exercised yet.
     const steps = ['deliver', 'timeout', 'stimulus', 'answer'].includes(action.kind)
       ? locals.filter((one) => one.from !== undefined && seen.size < seen.add(one).size)
       : [action.kind === 'restart' ? locals[0] : undefined];
@@ -55,8 +56,8 @@ function markEdges(run: ZoneRun, log: CoverageLog): void {
 }
 
 /**
- * Records two more things as exercised in the coverage: the fields of durable data that some step has set, and the
- * observations that some step has emitted.
+ * Records two more things as exercised in the coverage: the fields of durable data that some step
+ * has set, and the observations that some step has emitted.
  */
 function markData({ steps: { known, model } }: ZoneRun, log: CoverageLog): void {
   for (const item of log.items().filter(({ kind }) => kind === 'durable')) {

@@ -1,6 +1,6 @@
 /**
- * Stores discrete states. A discrete state is a state of the reference interpreter with a variable in place of each
- * time, counter and deadline. A zone bounds these variables.
+ * Stores discrete states. A discrete state is a state of the reference interpreter with a variable
+ * in place of each time, counter and deadline. A zone bounds these variables.
  */
 import { failingTimers } from '../../engine/reference/reference-failures.ts';
 import { isPinned, unorderedTimers } from '../../engine/reference/reference-heartbeats.ts';
@@ -22,33 +22,36 @@ import type { Deadline } from './clocks.ts';
 import { nowIndex } from './zone.ts';
 
 /**
- * One part of a discrete state: a process, a message, or the global part (the faults and the monitors). Equal parts
- * have the same `id` and variables.
+ * One part of a discrete state: a process, a message, or the global part (the faults and the
+ * monitors). Equal parts have the same `id` and variables.
  */
 export interface DiscretePart<Data = unknown> {
   readonly id: number;
   readonly data: Data;
   readonly variables: readonly ZoneVariable[];
-  /** The value of each of the `variables` after a step, as a variable from before that step plus a constant. */
+  /**
+   * The value of each of the `variables` after a step, as a variable from before that step plus a
+   * constant.
+   */
   readonly terms: readonly Term[];
   /**
-   * The positions in `variables` of the deadlines: for a process those of its running timers, and for a message that of
-   * its delivery.
+   * The positions in `variables` of the deadlines: for a process those of its running timers, and
+   * for a message that of its delivery.
    */
   readonly ends: readonly number[];
 }
 
 /**
- * A message in flight that has placeholders for unknown times and counters, or a summary of several copies: see
- * `MessageSummaries`.
+ * A message in flight that has placeholders for unknown times and counters, or a summary of several
+ * copies: see `MessageSummaries`.
  */
 export interface SymbolicMessage {
   readonly template: MessageTemplate;
   readonly data: ReferenceMessage;
   readonly isSummary: boolean;
   /**
-   * The values of the message's times and counters, followed by its deadline if it has one. A summary then lists the
-   * lowest and the highest value of each time and counter.
+   * The values of the message's times and counters, followed by its deadline if it has one. A
+   * summary then lists the lowest and the highest value of each time and counter.
    */
   readonly terms: readonly Term[];
 }
@@ -59,8 +62,9 @@ export type MessagePart = DiscretePart<ReferenceMessage> & SymbolicMessage;
 /** A discrete state, split into its global part, its processes and its messages in flight. */
 export interface DiscreteParts<Message = MessagePart> {
   /**
-   * What belongs to no single process or message: the faults, the monitors, and which processes are down or paused. Its
-   * `data` is a whole state, of which only these parts are valid. Its first variables are zero and the clocks.
+   * What belongs to no single process or message: the faults, the monitors, and which processes are
+   * down or paused. Its `data` is a whole state, of which only these parts are valid. Its first
+   * variables are zero and the clocks.
    */
   readonly globalPart: DiscretePart<ReferenceState>;
   readonly processes: readonly DiscretePart<ReferenceProcess>[];
@@ -68,15 +72,15 @@ export interface DiscreteParts<Message = MessagePart> {
 }
 
 /**
- * Says which variables of a discrete state are deadlines, and which belong to summaries of messages. Many states share
- * one layout.
+ * Says which variables of a discrete state are deadlines, and which belong to summaries of
+ * messages. Many states share one layout.
  */
 interface VariableLayout {
   readonly table: DiscreteStateTable;
   readonly deadlines: readonly Deadline[];
   /**
-   * For each time or counter in a summary of messages, the indices of three variables: its value in the next message to
-   * be taken, and its lower and upper bound.
+   * For each time or counter in a summary of messages, the indices of three variables: its value in
+   * the next message to be taken, and its lower and upper bound.
    */
   readonly ranges: readonly {
     readonly value: number;
@@ -86,13 +90,13 @@ interface VariableLayout {
 }
 
 /**
- * A state without the values of its times and counters, which a zone supplies. There can be millions, so these objects
- * are made on demand.
+ * A state without the values of its times and counters, which a zone supplies. There can be
+ * millions, so these objects are made on demand.
  */
 export class DiscreteState {
   /**
-   * The number of this state in its table. The id 0 belongs to an artificial, empty state that comes before the initial
-   * states.
+   * The number of this state in its table. The id 0 belongs to an artificial, empty state that
+   * comes before the initial states.
    */
   readonly id: number;
   readonly partIds: readonly number[];
@@ -116,8 +120,8 @@ export class DiscreteState {
   }
 
   /**
-   * This state in the form that the reference interpreter takes. Each timer's `ticks` and each message's `due` is a
-   * placeholder for the unknown time of its deadline, and not a duration.
+   * This state in the form that the reference interpreter takes. Each timer's `ticks` and each
+   * message's `due` is a placeholder for the unknown time of its deadline, and not a duration.
    */
   get state(): ReferenceState {
     return stateOfParts(this.parts);
@@ -125,8 +129,8 @@ export class DiscreteState {
 }
 
 /**
- * Copies a process, a message or the global data of a state, with other values for its variables. All copies have the
- * same fields in the same order, which V8 reads twice as fast.
+ * Copies a process, a message or the global data of a state, with other values for its variables.
+ * All copies have the same fields in the same order, which V8 reads twice as fast.
  */
 export function withTerms<Part extends { readonly data: unknown }>(
   part: Part,
@@ -137,8 +141,8 @@ export function withTerms<Part extends { readonly data: unknown }>(
 }
 
 /**
- * Joins the global data (faults and monitors), the processes and the messages into a state of the reference
- * interpreter.
+ * Joins the global data (faults and monitors), the processes and the messages into a state of the
+ * reference interpreter.
  */
 export function stateOfParts({ globalPart, processes, messages }: DiscreteParts): ReferenceState {
   return {
@@ -151,18 +155,23 @@ export function stateOfParts({ globalPart, processes, messages }: DiscreteParts)
 /** Thrown if a message has many copies in flight. */
 export class TooManyCopies extends UnboundedGrowth {}
 
-/** The most copies of one message that a state may have in flight. With more, the messages are probably unbounded. */
+/**
+ * The most copies of one message that a state may have in flight. With more, the messages are
+ * probably unbounded.
+ */
 const copiesMax = 8;
 
-/** The most times and counters that a state may have. With more, the state probably keeps growing. */
+/**
+ * The most times and counters that a state may have. With more, the state probably keeps growing.
+ */
 const variablesMax = 64;
 
 /** Roughly how many bytes one stored part of a state takes, such as a process or a message. */
 const partBytes = 1000;
 
 /**
- * Stores each distinct discrete state once, and likewise its processes and messages. A table is only valid as long as
- * the same fields are treated as counters.
+ * Stores each distinct discrete state once, and likewise its processes and messages. A table is
+ * only valid as long as the same fields are treated as counters.
  */
 export class DiscreteStateTable {
   readonly #steps: SymbolicSteps;
@@ -171,16 +180,18 @@ export class DiscreteStateTable {
   readonly #mayHold: boolean;
   readonly #discreteStates = new IdLists();
   /**
-   * For each discrete state, the index of the entry in `#layouts` that says which of its variables are deadlines or
-   * belong to summaries. The index is 0 until that is known, and for the artificial state before the initial ones.
+   * For each discrete state, the index of the entry in `#layouts` that says which of its variables
+   * are deadlines or belong to summaries. The index is 0 until that is known, and for the
+   * artificial state before the initial ones.
    */
   readonly #layoutNumbers = new IntList();
   readonly #layoutKeys = new IdLists();
   readonly #layouts: VariableLayout[] = [{ table: this, deadlines: [], ranges: [] }];
   readonly #parts: DiscretePart[] = [];
   /**
-   * For each copy of a message in flight, its index in `#parts`, the list of stored processes, messages and global
-   * data. 0 means that the copy isn't stored yet, since the index 0 never belongs to a message.
+   * For each copy of a message in flight, its index in `#parts`, the list of stored processes,
+   * messages and global data. 0 means that the copy isn't stored yet, since the index 0 never
+   * belongs to a message.
    */
   readonly #copyIds = new IntList();
   readonly #partsByKey = new Map<string | number, DiscretePart>();
@@ -230,7 +241,10 @@ export class DiscreteStateTable {
     return all;
   }
 
-  /** Interns the discrete state that consists of these parts. The messages must be sorted by `template.rank`. */
+  /**
+   * Interns the discrete state that consists of these parts. The messages must be sorted by
+   * `template.rank`.
+   */
   stateOf({ globalPart, processes, messages }: DiscreteParts<SymbolicMessage>): DiscreteState {
     const ids = [globalPart.id];
     for (const { id } of processes) ids.push(id);
@@ -297,7 +311,10 @@ export class DiscreteStateTable {
     return variables.map(({ symbol }) => this.#steps.terms.termOf(symbol));
   }
 
-  /** Interns the global part of a state: its faults, its monitors, and which processes are down or paused. */
+  /**
+   * Interns the global part of a state: its faults, its monitors, and which processes are down or
+   * paused.
+   */
   globalPart(state: ReferenceState): DiscreteParts['globalPart'] {
     const { model, waits } = this.#steps;
     const { used, partition, phases } = state;
@@ -321,7 +338,10 @@ export class DiscreteStateTable {
     );
   }
 
-  /** Interns one process of a state, with variables for its times, its counters and the deadlines of its timers. */
+  /**
+   * Interns one process of a state, with variables for its times, its counters and the deadlines of
+   * its timers.
+   */
   process(whole: ReferenceState, process: ReferenceProcess): DiscretePart<ReferenceProcess> {
     const { declaration, wake, paused, input, suspects, orphans } = process;
     const { terms, waits, model } = this.#steps;
@@ -329,12 +349,13 @@ export class DiscreteStateTable {
     const local = disk ? undefined : this.#templates.local(declaration, process.state);
     const own = disk ?? local!;
     const state = local?.data ?? process.state;
-    // Sort the running timers by delay, so that more states are equal: the order in which two timers were started only
-    // matters if they have the same delay.
+    // Sort the running timers by delay, so that more states are equal: the order in which two
+    // timers were started only matters if they have the same delay.
     const delayOf = (timer: string) => state.timers.find(({ id }) => id === timer)!.delay;
     const order = process.order.toSorted((one, other) => delayOf(one) - delayOf(other));
     const failing = order.length === 0 ? [] : failingTimers(whole, process);
-    // If no fault can stop the heartbeats for a timer, it stays at its full duration, and needs no variable.
+    // If no fault can stop the heartbeats for a timer, it stays at its full duration, and needs no
+    // variable.
     const renewed = failing.filter((timer) => isPinned(model, process, timer));
     if (renewed.some((timer) => isSymbol(process.ticks[timer])))
       terms.giveUp('makes a running timer await another process');
@@ -396,8 +417,8 @@ export class DiscreteStateTable {
   }
 
   /**
-   * Splits a message that a step has sent into its data with variables, and the values of these variables: the
-   * message's times, counters and deadline.
+   * Splits a message that a step has sent into its data with variables, and the values of these
+   * variables: the message's times, counters and deadline.
    */
   message(data: ReferenceMessage): SymbolicMessage {
     const template = this.#templates.message(data);
@@ -435,8 +456,8 @@ export class DiscreteStateTable {
   }
 
   /**
-   * The deadline of a timer or a message. If the step has just started the timer or sent the message, `left` is a
-   * duration. Otherwise `left` is the deadline already.
+   * The deadline of a timer or a message. If the step has just started the timer or sent the
+   * message, `left` is a duration. Otherwise `left` is the deadline already.
    */
   #deadline(clock: ZoneVariable, left: number): Term {
     const { terms } = this.#steps;

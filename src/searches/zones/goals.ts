@@ -1,6 +1,7 @@
 /**
- * Evaluates properties on zones, to find the parts of a zone in which a counterexample or a witness would end. The code
- * calls such a part a goal. It only counts once a real run into it has been replayed.
+ * Evaluates properties on zones, to find the parts of a zone in which a counterexample or a witness
+ * would end. The code calls such a part a goal. It only counts once a real run into it has been
+ * replayed.
  */
 
 // oxlint-disable typescript/unbound-method -- The functions of a view use no `this`, and serve as keys here.
@@ -27,11 +28,14 @@ import type { DiscreteState } from './discrete-states.ts';
 import { symbolsIn, type Terms } from './terms.ts';
 import { constrained, dimensionOf, nowIndex, zoneWithout, type Zone } from './zone.ts';
 
-/** A part of a zone in which a counterexample or a witness ends, or in which a property throws an error. */
+/**
+ * A part of a zone in which a counterexample or a witness ends, or in which a property throws an
+ * error.
+ */
 export interface ZoneGoal extends Pick<Case<unknown>, 'zone' | 'error'> {
   /**
-   * The step that violates a step invariant. If the mere passing of time violates the invariant, `waitMs` says how much
-   * time.
+   * The step that violates a step invariant. If the mere passing of time violates the invariant,
+   * `waitMs` says how much time.
    */
   readonly edge?: ZoneEdge;
   readonly waitMs?: number | undefined;
@@ -45,13 +49,13 @@ export class ZoneGoals {
   /** How often a property has been evaluated. It goes into the estimates of work and memory. */
   count = 0;
   /**
-   * The ids of the discrete states in which the protocol may get stuck or end. They are only collected for a
-   * `deadlockFree` property.
+   * The ids of the discrete states in which the protocol may get stuck or end. They are only
+   * collected for a `deadlockFree` property.
    */
   readonly stuckStateIds = new Set<number>();
   /**
-   * The last expression that each call of a property has evaluated. A new entry means that the code of a property has
-   * taken a new branch.
+   * The last expression that each call of a property has evaluated. A new entry means that the code
+   * of a property has taken a new branch.
    */
   readonly lastSites = new Set<unknown>();
   readonly #steps: SymbolicSteps;
@@ -60,14 +64,18 @@ export class ZoneGoals {
   readonly #counts = new Map<Predicate, number>();
   #messageReads = 0;
   #timeReads = 0;
-  /** The predicates that have read messages in flight. Their cached results depend on the messages, too. */
+  /**
+   * The predicates that have read messages in flight. Their cached results depend on the messages,
+   * too.
+   */
   readonly #readers = new Set<Predicate>();
   /** The types of the messages that predicates have read. Undefined stands for all types. */
   readonly #readTypes = new Set<string | undefined>();
   #readsMessageFaults = false;
   /**
-   * For each table of discrete states, a cache of the results of predicates. A key consists of the predicate, what it
-   * is evaluated on (a state, a step or the passing of time), and the data of the state that it can see.
+   * For each table of discrete states, a cache of the results of predicates. A key consists of the
+   * predicate, what it is evaluated on (a state, a step or the passing of time), and the data of
+   * the state that it can see.
    */
   readonly #tableOf = memoize((_: object) => ({
     keys: new IdLists(),
@@ -75,8 +83,9 @@ export class ZoneGoals {
   }));
   readonly #predicates: Predicate[] = [];
   /**
-   * Evaluates the predicate that `#split` is working on, for the current state or step. The cached results all call it
-   * through `#answer`, so that they needn't each keep their own closure in memory.
+   * Evaluates the predicate that `#split` is working on, for the current state or step. The cached
+   * results all call it through `#answer`, so that they needn't each keep their own closure in
+   * memory.
    */
   #question: () => boolean = () => false;
   readonly #answer = () => this.#question();
@@ -88,8 +97,8 @@ export class ZoneGoals {
   }
 
   /**
-   * The parts of a zone that violate or witness a safety property. For a step invariant, this only covers the passing
-   * of time, and {@link violationsOn} covers all other steps.
+   * The parts of a zone that violate or witness a safety property. For a step invariant, this only
+   * covers the passing of time, and {@link violationsOn} covers all other steps.
    */
   find(
     property: ZoneSafety,
@@ -147,7 +156,8 @@ export class ZoneGoals {
   }
 
   /**
-   * The parts of an edge's zone in which its step violates a step invariant. A step that changes nothing doesn't count.
+   * The parts of an edge's zone in which its step violates a step invariant. A step that changes
+   * nothing doesn't count.
    */
   violationsOn(
     holds: Predicate,
@@ -181,8 +191,8 @@ export class ZoneGoals {
   }
 
   /**
-   * The parts of a zone in which the mere passing of time violates a step invariant. The invariant is tested on a step
-   * of one tick, and on a step of one millisecond.
+   * The parts of a zone in which the mere passing of time violates a step invariant. The invariant
+   * is tested on a step of one tick, and on a step of one millisecond.
    */
   #violatingWaits(holds: Predicate, discrete: DiscreteState, zone: Zone): readonly ZoneGoal[] {
     const { waits, instrumenter, terms } = this.#steps;
@@ -212,11 +222,12 @@ export class ZoneGoals {
   }
 
   /**
-   * Splits a zone by the result of the predicate call in `#question`. Most predicates read no messages, so their
-   * results are cached for all discrete states that differ only in their messages.
+   * Splits a zone by the result of the predicate call in `#question`. Most predicates read no
+   * messages, so their results are cached for all discrete states that differ only in their
+   * messages.
    *
-   * @param use - What the predicate is evaluated on: 0 for a state, 1 for the passing of a millisecond, 2 for the
-   *   passing of a longer tick, and `3 + effect.id` for any other step.
+   * @param use - What the predicate is evaluated on: 0 for a state, 1 for the passing of a
+   *   millisecond, 2 for the passing of a longer tick, and `3 + effect.id` for any other step.
    */
   #split(
     predicate: Predicate,
@@ -257,8 +268,8 @@ export class ZoneGoals {
   }
 
   /**
-   * The state as a property sees it: with the time, and with the contexts with which crashed processes would restart at
-   * that time.
+   * The state as a property sees it: with the time, and with the contexts with which crashed
+   * processes would restart at that time.
    */
   #visible(state: ReferenceState, laterMs = 0): ReferenceState {
     const { model, instrumenter, isTimed, terms, waits } = this.#steps;
@@ -285,8 +296,8 @@ export class ZoneGoals {
   }
 
   /**
-   * The parts of a zone that may be deadlocked: no step makes progress, however long the run waits, and each repair of
-   * a fault may lead to another deadlock.
+   * The parts of a zone that may be deadlocked: no step makes progress, however long the run waits,
+   * and each repair of a fault may lead to another deadlock.
    */
   #stuckParts(
     graph: ZoneGraph,
@@ -320,8 +331,9 @@ export class ZoneGoals {
   }
 
   /**
-   * Restricts a zone to the times at which all deadlines have passed, including those of the timers and messages that a
-   * fault holds up. Until then, a tick still changes the state by counting them down, so the run hasn't ended.
+   * Restricts a zone to the times at which all deadlines have passed, including those of the timers
+   * and messages that a fault holds up. Until then, a tick still changes the state by counting them
+   * down, so the run hasn't ended.
    */
   #afterCountdowns({ variables }: DiscreteState, zone: Zone): Zone {
     const { length } = this.#steps.waits.variables;
@@ -363,8 +375,9 @@ export class ZoneGoals {
     )
       terms.giveUp('depends on the order of unordered messages');
     this.count += 1;
-    // `confirm` cross-checks the result by repeating the call with concrete times and counters. Properties run for each
-    // discrete state, so to save time, only the 1st, 4th, 9th … call is repeated.
+    // `confirm` cross-checks the result by repeating the call with concrete times and counters.
+    // Properties run for each discrete state, so to save time, only the 1st, 4th, 9th … call is
+    // repeated.
     this.#counts.set(predicate, (this.#counts.get(predicate) ?? 0) + 1);
     if (Number.isInteger(Math.sqrt(this.#counts.get(predicate)!))) {
       const contexts = states.flatMap(({ processes, monitors }) => [
@@ -382,8 +395,8 @@ export class ZoneGoals {
   }
 
   /**
-   * Makes the view that a property gets. The property's rewritten code can call the view's functions, such as
-   * `matches`, and these reject the same unknown names as in the other searches.
+   * Makes the view that a property gets. The property's rewritten code can call the view's
+   * functions, such as `matches`, and these reject the same unknown names as in the other searches.
    */
   #viewOf(state: ReferenceState, reader: Predicate): View {
     const { model, instrumenter, terms } = this.#steps;
@@ -460,16 +473,17 @@ const uncountedIn = memoize((model: Model) =>
 );
 
 /**
- * Throws if a property names something that the model lacks, such as a role. The user never sees this error: the replay
- * of a real run then throws a detailed one, with a fix.
+ * Throws if a property names something that the model lacks, such as a role. The user never sees
+ * this error: the replay of a real run then throws a detailed one, with a fix.
  */
 function requireKnown(isKnown: boolean): void {
   if (!isKnown) throw new Error('A property asks for something that the model lacks.');
 }
 
 /**
- * The state with its unordered messages in reverse order, to test that a property doesn't depend on that order. Only
- * the messages of one queue have a definite order, and other searches list the rest differently.
+ * The state with its unordered messages in reverse order, to test that a property doesn't depend on
+ * that order. Only the messages of one queue have a definite order, and other searches list the
+ * rest differently.
  */
 function withQueuesReversed(model: Model, state: ReferenceState): ReferenceState {
   const queues = Map.groupBy(state.inFlight, (one) => {
@@ -480,8 +494,8 @@ function withQueuesReversed(model: Model, state: ReferenceState): ReferenceState
 }
 
 /**
- * A copy of a state with concrete values in place of its placeholders for unknown times and counters, in all data that
- * properties see.
+ * A copy of a state with concrete values in place of its placeholders for unknown times and
+ * counters, in all data that properties see.
  */
 export function filledState(
   state: ReferenceState,

@@ -1,7 +1,7 @@
 /**
- * A zone doesn't know where a second begins, so the search guesses the answers to some comparisons of times in whole
- * seconds, such as `Math.floor(Date.now() / 1000) > expiresAt`. This file finds concrete times at which the guesses are
- * right.
+ * A zone doesn't know where a second begins, so the search guesses the answers to some comparisons
+ * of times in whole seconds, such as `Math.floor(Date.now() / 1000) > expiresAt`. This file finds
+ * concrete times at which the guesses are right.
  */
 import { startTime } from '../../protocol/clock-time.ts';
 import type { AnsweredTest, ZoneVariable } from './cases.ts';
@@ -9,24 +9,25 @@ import { startOfSecond, type Terms } from './terms.ts';
 import { nowIndex, type Update, type Zone } from './zone.ts';
 
 /**
- * A stop on a path through zones, with the values of times and counters at which the run may take its next step, or
- * end.
+ * A stop on a path through zones, with the values of times and counters at which the run may take
+ * its next step, or end.
  */
 export interface GuessedWaypoint {
   readonly node: { readonly discrete: { readonly variables: readonly ZoneVariable[] } };
   readonly zone: Zone;
   readonly guesses?: readonly AnsweredTest[] | undefined;
   /**
-   * How many milliseconds pass after the previous step. Only set if the run compares times in whole seconds, and so
-   * needs exact times.
+   * How many milliseconds pass after the previous step. Only set if the run compares times in whole
+   * seconds, and so needs exact times.
    */
   readonly waitMs?: number;
   readonly next?: { readonly edge: Update; readonly waypoint: GuessedWaypoint };
 }
 
 /**
- * The time at which a run takes one of its steps. It is moved later until it fits the bounds of all zones, and until
- * each comparison like `Math.floor(Date.now() / 1000) > expiresAt` has the result that the search has assumed for it.
+ * The time at which a run takes one of its steps. It is moved later until it fits the bounds of all
+ * zones, and until each comparison like `Math.floor(Date.now() / 1000) > expiresAt` has the result
+ * that the search has assumed for it.
  */
 interface Moment {
   time: number;
@@ -39,14 +40,14 @@ interface Reading {
 }
 
 /**
- * How often at most all steps of a run are gone through to adjust their times. Without a limit, contradictory guesses
- * about comparisons of whole seconds would postpone the steps forever.
+ * How often at most all steps of a run are gone through to adjust their times. Without a limit,
+ * contradictory guesses about comparisons of whole seconds would postpone the steps forever.
  */
 const sweepsMax = 12;
 
 /**
- * Chooses when each step of a run happens: at the earliest time at which the answers that were guessed for comparisons
- * of whole seconds are right. Undefined if no such times were found.
+ * Chooses when each step of a run happens: at the earliest time at which the answers that were
+ * guessed for comparisons of whole seconds are right. Undefined if no such times were found.
  *
  * @param unit - The time between two steps is a multiple of this many milliseconds.
  *
@@ -99,8 +100,8 @@ export function withFittingWaits<Waypoint extends GuessedWaypoint>(
 }
 
 /**
- * For one step of a run, postpones each time that is too early for the bounds of the step's zone, or for the answers
- * that were guessed for its comparisons of whole seconds.
+ * For one step of a run, postpones each time that is too early for the bounds of the step's zone,
+ * or for the answers that were guessed for its comparisons of whole seconds.
  */
 function fitWaypoint(
   terms: Terms,
@@ -130,8 +131,9 @@ function fitWaypoint(
 }
 
 /**
- * Adds the same 0 to 999 ms to all times in `point`, so that the running code's comparisons of whole seconds really
- * have the answers that were guessed for them. Undefined if no such shift exists.
+ * Adds the same 0 to 999 ms to all times in `point`, so that the running code's comparisons of
+ * whole seconds really have the answers that were guessed for them. Undefined if no such shift
+ * exists.
  */
 export function movedToFitGuesses(
   terms: Terms,
@@ -148,7 +150,8 @@ export function movedToFitGuesses(
 }
 
 /**
- * Whether the answers that were guessed for comparisons of whole seconds are right for the concrete values in `point`.
+ * Whether the answers that were guessed for comparisons of whole seconds are right for the concrete
+ * values in `point`.
  */
 export function fitsGuesses(
   terms: Terms,

@@ -1,19 +1,29 @@
 import { grown } from '../../engine/explore/liveness/stored-graph.ts';
 
-/** The limit on the ids in `IdLists`, which stores each id in 16 bits. Each id must be less than this. */
+/**
+ * The limit on the ids in `IdLists`, which stores each id in 16 bits. Each id must be less than
+ * this.
+ */
 export const listedIdsMax = 2 ** 16;
 
 /**
- * Interns lists of small ids: equal lists get the same number, counting from 0 in the order of first use.
+ * Interns lists of small ids: equal lists get the same number, counting from 0 in the order of
+ * first use.
  *
  * Cost: 2 bytes for each id, and 12 to 20 for each list, all outside the heap.
  */
 export class IdLists {
   count = 0;
   #ids = new Uint16Array(64);
-  /** For each list, the position in `#ids` at which it starts. One more entry marks the end of the last list. */
+  /**
+   * For each list, the position in `#ids` at which it starts. One more entry marks the end of the
+   * last list.
+   */
   #starts = new Int32Array(16);
-  /** A hash table with open addressing. A slot holds the number of a list plus one, or 0 if it is free. */
+  /**
+   * A hash table with open addressing. A slot holds the number of a list plus one, or 0 if it is
+   * free.
+   */
   #slots = new Int32Array(16);
 
   get bytes(): number {
@@ -46,7 +56,10 @@ export class IdLists {
     return list;
   }
 
-  /** Finds the hash slot for the `length` ids at `start` in `#ids`: the slot of an equal list, or else a free one. */
+  /**
+   * Finds the hash slot for the `length` ids at `start` in `#ids`: the slot of an equal list, or
+   * else a free one.
+   */
   #slotOf(start: number, length: number): number {
     const ids = this.#ids;
     const mask = this.#slots.length - 1;

@@ -35,14 +35,16 @@ import { withoutDrift } from './scope.ts';
 import { ZoneClocks } from './clocks.ts';
 
 /**
- * Results on unknown times and counters are cross-checked with concrete sample values, which vary by less than this. It
- * is a prime, so that the samples differ from call to call.
+ * Results on unknown times and counters are cross-checked with concrete sample values, which vary
+ * by less than this. It is a prime, so that the samples differ from call to call.
  */
 const sampleSpread = 1009;
 
 type Owner = ProcessDeclaration | MonitorDeclaration;
 
-/** A local step of a chart, with the process or monitor that takes it and the local state before it. */
+/**
+ * A local step of a chart, with the process or monitor that takes it and the local state before it.
+ */
 export interface OwnedStep {
   readonly owner: Owner;
   readonly from: LocalState | undefined;
@@ -50,16 +52,16 @@ export interface OwnedStep {
 }
 
 /**
- * Computes the steps of a model's charts on data with placeholders for unknown times and counters. Each branch of a
- * step's code is computed once.
+ * Computes the steps of a model's charts on data with placeholders for unknown times and counters.
+ * Each branch of a step's code is computed once.
  */
 export class SymbolicSteps implements SymbolRules {
   readonly terms = new Terms();
   readonly instrumenter = new Instrumenter(this.terms);
   readonly fields: Fields;
   /**
-   * The model as the zone search runs it. Its functions are rewritten to handle unknown times and counters, and its
-   * tick is one millisecond. It has no drift, because `waits` accounts for that.
+   * The model as the zone search runs it. Its functions are rewritten to handle unknown times and
+   * counters, and its tick is one millisecond. It has no drift, because `waits` accounts for that.
    */
   readonly model: ReferenceModel;
   readonly declared: Model;
@@ -67,14 +69,18 @@ export class SymbolicSteps implements SymbolRules {
   readonly waits: ZoneClocks;
   readonly histories: Histories;
   /**
-   * The greatest common divisor of the declared tick and all constant delays so far. Replays choose their tick from it.
+   * The greatest common divisor of the declared tick and all constant delays so far. Replays choose
+   * their tick from it.
    */
   commonTick: number;
   /** The number of steps that XState has computed. */
   count = 0;
   /** Every local step that has been computed, with one entry for each branch of its code. */
   readonly known: OwnedStep[] = [];
-  /** While this is set, each local step of a process that {@link step} returns is also appended to this list. */
+  /**
+   * While this is set, each local step of a process that {@link step} returns is also appended to
+   * this list.
+   */
   asked: OwnedStep[] | undefined;
   readonly #tableOf = memoize(
     (_: Owner) => new Map<number | string, Map<string, Cases<OwnedStep>>>(),
@@ -94,8 +100,9 @@ export class SymbolicSteps implements SymbolRules {
       ),
       symbols: this,
     };
-    // Validating a request to a server builds an error text for each alternative that doesn't fit, which would convert
-    // unknown times and counters to strings. Only a replay shows these texts, so they stay empty here.
+    // Validating a request to a server builds an error text for each alternative that doesn't fit,
+    // which would convert unknown times and counters to strings. Only a replay shows these texts,
+    // so they stay empty here.
     this.instrumenter.replace(literalText, () => '');
     this.terms.onCounterTest = (test) => this.fields.noteTest(test);
   }
@@ -120,12 +127,13 @@ export class SymbolicSteps implements SymbolRules {
   }
 
   /**
-   * The cache key for the cause of a step, such as an event or a timer. The `input` with which a chart starts may hold
-   * functions and instances, so its fields are compared by identity, and only its durable data by value.
+   * The cache key for the cause of a step, such as an event or a timer. The `input` with which a
+   * chart starts may hold functions and instances, so its fields are compared by identity, and only
+   * its durable data by value.
    */
   #keyOf(trigger: Trigger): string {
-    // Two errors that an actor answers with may differ only in their `message`. `orderedText` leaves that property out,
-    // so the key also includes the result of `canonical`.
+    // Two errors that an actor answers with may differ only in their `message`. `orderedText`
+    // leaves that property out, so the key also includes the result of `canonical`.
     if (trigger.kind === 'answer')
       return orderedText([trigger, canonical(trigger, 'an answer', 'any')]);
     if (trigger.kind !== 'start')
@@ -202,8 +210,9 @@ export class SymbolicSteps implements SymbolRules {
   }
 
   /**
-   * Checks the delay of a timer that a step has started. A computed delay, such as `until - Date.now()`, splits the
-   * step into a case with the delay 0 and a case with a positive delay.
+   * Checks the delay of a timer that a step has started. A computed delay, such as
+   * `until - Date.now()`, splits the step into a case with the delay 0 and a case with a positive
+   * delay.
    */
   #started(timer: Timer): Timer {
     const { terms, isTimed } = this;
@@ -222,9 +231,10 @@ export class SymbolicSteps implements SymbolRules {
   }
 
   /**
-   * Cross-checks a result that was computed with placeholders for unknown times and counters. It runs the user's
-   * original code with concrete values that lead into the same branch, and aborts the call if the results differ. This
-   * notices code that has used a placeholder as if it were an ordinary number.
+   * Cross-checks a result that was computed with placeholders for unknown times and counters. It
+   * runs the user's original code with concrete values that lead into the same branch, and aborts
+   * the call if the results differ. This notices code that has used a placeholder as if it were an
+   * ordinary number.
    *
    * @param read - The data that the code gets.
    */
@@ -242,8 +252,8 @@ export class SymbolicSteps implements SymbolRules {
     const point = movedToFitGuesses(terms, pointNear(zone, wishes));
     if (point === undefined) return;
     const fill = terms.filling(variables, point);
-    // A widened zone may allow values with which two members of a Set are equal. No real run has such values, so the
-    // cross-check is skipped.
+    // A widened zone may allow values with which two members of a Set are equal. No real run has
+    // such values, so the cross-check is skipped.
     if (
       [...objectsIn(read)].some(
         (one) => isCollection(one) && membersOf(fill(one)).length < membersOf(one).length,

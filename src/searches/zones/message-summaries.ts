@@ -1,7 +1,8 @@
 /**
- * Keeps the discrete states finite if the number of messages in flight is unbounded. A message that can never arrive is
- * dropped. The older copies of any other message become a *summary*: one or more messages whose times and ids lie
- * between two bounds. A summary only adds runs, so a proof stays sound.
+ * Keeps the discrete states finite if the number of messages in flight is unbounded. A message that
+ * can never arrive is dropped. The older copies of any other message become a *summary*: one or
+ * more messages whose times and ids lie between two bounds. A summary only adds runs, so a proof
+ * stays sound.
  *
  * Source: Gopan et al., "Numeric domains with summarized dimensions", 2004.
  */
@@ -18,8 +19,8 @@ import type { Term } from './terms.ts';
 import { constrained, unbounded, type Zone } from './zone.ts';
 
 /**
- * The messages in flight in one part of a zone, after undeliverable messages were dropped and older copies were merged
- * into summaries.
+ * The messages in flight in one part of a zone, after undeliverable messages were dropped and older
+ * copies were merged into summaries.
  */
 interface Reduced {
   readonly zone: Zone;
@@ -27,18 +28,21 @@ interface Reduced {
   readonly mergesCopies: boolean;
 }
 
-/** Drops the messages that can never arrive, and merges the older copies of a message into one summary. */
+/**
+ * Drops the messages that can never arrive, and merges the older copies of a message into one
+ * summary.
+ */
 export class MessageSummaries {
   /**
-   * Whether undeliverable messages are dropped, and older copies are merged into summaries. That loses precision, so it
-   * only begins once messages do pile up.
+   * Whether undeliverable messages are dropped, and older copies are merged into summaries. That
+   * loses precision, so it only begins once messages do pile up.
    */
   isOn = false;
   /** The types of the messages that were dropped as undeliverable, or merged into a summary. */
   readonly types = new Set<string>();
   /**
-   * Whether a message has been dropped because it can never arrive. The search then lacks the runs in which a fault
-   * loses or duplicates that message.
+   * Whether a message has been dropped because it can never arrive. The search then lacks the runs
+   * in which a fault loses or duplicates that message.
    */
   hasDropped = false;
   readonly #steps: SymbolicSteps;
@@ -48,13 +52,14 @@ export class MessageSummaries {
   }
 
   /**
-   * Starts to drop undeliverable messages and to merge older copies into summaries. Returns false if that has started
-   * already, or if the model depends on the individual copies.
+   * Starts to drop undeliverable messages and to merge older copies into summaries. Returns false
+   * if that has started already, or if the model depends on the individual copies.
    */
   turnOn(): boolean {
     const { network, time, faults, processes } = this.#steps.model;
-    // When a process restarts, its messages in flight to some servers get a mark that says "sent before the restart".
-    // Marking a summary would turn its many copies into a single message, so such a model gets no summaries.
+    // When a process restarts, its messages in flight to some servers get a mark that says "sent
+    // before the restart". Marking a summary would turn its many copies into a single message, so
+    // such a model gets no summaries.
     if (faults.crash?.restart === true && processes.some(needsMarks)) return false;
     const mayWait = network.delivery === 'keeps' || network.ignored === 'deferred';
     if (this.isOn || mayWait || network.reordering || time.timeouts === 'accurate') return false;
@@ -63,8 +68,8 @@ export class MessageSummaries {
   }
 
   /**
-   * Drops a state's undeliverable messages, and merges older copies into summaries. Merging compares their times and
-   * ids, so it may split the zone.
+   * Drops a state's undeliverable messages, and merges older copies into summaries. Merging
+   * compares their times and ids, so it may split the zone.
    *
    * @param all - The messages, sorted by `template.rank`, and then in the order of sending.
    */
@@ -96,8 +101,9 @@ export class MessageSummaries {
     const isLost =
       (isDown && crash?.restart !== true) ||
       (partition?.heal === false && isCut(globalPart, from, to));
-    // If all faults share a `total` budget, keep even a message that can never arrive. Losing that message counts as a
-    // fault and could use up the budget, so that no other fault is left to end a deadlock.
+    // If all faults share a `total` budget, keep even a message that can never arrive. Losing that
+    // message counts as a fault and could use up the budget, so that no other fault is left to end
+    // a deadlock.
     if (!isLost || total !== undefined) return false;
     this.types.add(message.type);
     this.hasDropped = true;
@@ -127,7 +133,8 @@ export class MessageSummaries {
 }
 
 /**
- * Puts a summary back among the messages after a step has taken one copy from it, for the case that more copies remain.
+ * Puts a summary back among the messages after a step has taken one copy from it, for the case that
+ * more copies remain.
  */
 export function withRestOfSummary(
   summary: SymbolicMessage,
@@ -135,16 +142,16 @@ export function withRestOfSummary(
   after: readonly SymbolicMessage[],
 ): readonly SymbolicMessage[] {
   const { low, high, due } = boundsOf(summary);
-  // Put the summary back behind the message that came before it. Its old index may be wrong, because the step may have
-  // sent a request again, which is now ahead of the summary in the list.
+  // Put the summary back behind the message that came before it. Its old index may be wrong,
+  // because the step may have sent a request again, which is now ahead of the summary in the list.
   const place = before.indexOf(summary);
   const at = place === 0 ? 0 : after.indexOf(before[place - 1]!) + 1;
   return after.toSpliced(at, 0, withTerms(summary, [...high, ...due, ...low, ...high]));
 }
 
 /**
- * The index of the first of three adjacent copies of one message, or -1. Only the older two are merged, because the
- * newest copy is often the only one that its receiver accepts.
+ * The index of the first of three adjacent copies of one message, or -1. Only the older two are
+ * merged, because the newest copy is often the only one that its receiver accepts.
  */
 function firstOfThree(messages: readonly SymbolicMessage[]): number {
   return messages.findIndex(
@@ -166,8 +173,8 @@ function boundsOf({ terms, template, isSummary }: SymbolicMessage) {
 }
 
 /**
- * Widens a zone so that the next message to be taken from each summary may have any times and ids between the lowest
- * and the highest in that summary.
+ * Widens a zone so that the next message to be taken from each summary may have any times and ids
+ * between the lowest and the highest in that summary.
  */
 export function withAnySummarizedValues(zone: Zone, { layout }: DiscreteState): Zone | undefined {
   let part: Zone | undefined = zone;

@@ -29,8 +29,8 @@ export interface PointRun {
 }
 
 /**
- * One step of a run, with the values of all variables before and after it. Without an `edge`, only time passes, and
- * each clock runs at a constant rate.
+ * One step of a run, with the values of all variables before and after it. Without an `edge`, only
+ * time passes, and each clock runs at a constant rate.
  */
 export interface PointStep {
   readonly discrete: DiscreteState;
@@ -40,8 +40,9 @@ export interface PointStep {
 }
 
 /**
- * A stop on a path through zones. Its `zone` has the values of times and counters with which the run can take its next
- * step at once, and still reach the violation or witness at the end of the path.
+ * A stop on a path through zones. Its `zone` has the values of times and counters with which the
+ * run can take its next step at once, and still reach the violation or witness at the end of the
+ * path.
  */
 interface Waypoint extends GuessedWaypoint {
   readonly node: ZoneNode;
@@ -50,40 +51,42 @@ interface Waypoint extends GuessedWaypoint {
 }
 
 /**
- * A path through widened zones may match no real run. The search for such a run goes backward from the end of the path,
- * and gives up after this many dead ends.
+ * A path through widened zones may match no real run. The search for such a run goes backward from
+ * the end of the path, and gives up after this many dead ends.
  */
 const deadEndsMax = 200;
 
 /**
- * Tracing a run back by one step takes about `work` microseconds, and one more for every `boundsPerWork` entries of the
- * zone's matrix.
+ * Tracing a run back by one step takes about `work` microseconds, and one more for every
+ * `boundsPerWork` entries of the zone's matrix.
  */
 const backwardStep = { work: 5, boundsPerWork: 10 };
 
 /**
- * The strategies for drifting clocks, in the order in which they are tried. In a zone, a clock can jump ahead, but a
- * real one needs time for that. `steady` clocks only drift when they have to, and `ahead` clocks run ahead whenever
- * they may. With `patient`, the run also waits so that they can get ahead.
+ * The strategies for drifting clocks, in the order in which they are tried. In a zone, a clock can
+ * jump ahead, but a real one needs time for that. `steady` clocks only drift when they have to, and
+ * `ahead` clocks run ahead whenever they may. With `patient`, the run also waits so that they can
+ * get ahead.
  */
 const paces = ['steady', 'ahead', 'patient'] as const;
 
 /**
- * Turns a path through zones into a run with concrete times and counters, by going backward from the end of the path.
+ * Turns a path through zones into a run with concrete times and counters, by going backward from
+ * the end of the path.
  */
 export class RealRuns {
   /** An estimate of the microseconds spent on finding runs. */
   work = 0;
   /**
-   * The values of a zone's first variables at the start of a run, if no clock is off: the constant zero, then each
-   * clock.
+   * The values of a zone's first variables at the start of a run, if no clock is off: the constant
+   * zero, then each clock.
    */
   readonly startPoint: readonly number[];
   readonly #steps: SymbolicSteps;
   readonly #edgesFrom: (node: ZoneNode) => readonly ZoneEdge[];
   /**
-   * The time between two steps should be a multiple of one of these milliseconds, the roundest first. Round times make
-   * a trace easier to read.
+   * The time between two steps should be a multiple of one of these milliseconds, the roundest
+   * first. Round times make a trace easier to read.
    */
   readonly #units: readonly number[];
 
@@ -98,9 +101,9 @@ export class RealRuns {
   }
 
   /**
-   * Finds runs with concrete times that end in `goal`, a part of the node's zone. The times are as round as possible.
-   * The list is empty if no run was found, as when `goal` only exists because the zone was widened. The list has
-   * several runs only if clocks drift.
+   * Finds runs with concrete times that end in `goal`, a part of the node's zone. The times are as
+   * round as possible. The list is empty if no run was found, as when `goal` only exists because
+   * the zone was widened. The list has several runs only if clocks drift.
    */
   find(node: ZoneNode, goal: Omit<ZoneGoal, 'error'>): readonly PointRun[] {
     return finish(this.findInSlices(node, goal));
@@ -135,8 +138,9 @@ export class RealRuns {
   }
 
   /**
-   * Searches backward from `last`, the end of a run, for a path of zones that leads there from the root of the zone
-   * graph. Returns the first stop of that path. Each zone on it is narrowed to the values that can still reach `last`.
+   * Searches backward from `last`, the end of a run, for a path of zones that leads there from the
+   * root of the zone graph. Returns the first stop of that path. Each zone on it is narrowed to the
+   * values that can still reach `last`.
    */
   *#firstWaypoint(last: Waypoint, unit: number): Pausable<Waypoint | undefined> {
     const { terms, waits } = this.#steps;
@@ -174,8 +178,8 @@ export class RealRuns {
       .map(round)
       .filter((one) => one !== undefined);
     const nodes = [exact.node];
-    // Collect all nodes of the zone graph that were merged into this node, directly or not, and that overlap the zone.
-    // The oldest come last, and the shortest runs lead to them.
+    // Collect all nodes of the zone graph that were merged into this node, directly or not, and
+    // that overlap the zone. The oldest come last, and the shortest runs lead to them.
     for (const { merged } of nodes)
       nodes.push(...merged.filter((one) => intersection(one.zone, zone) !== undefined));
     for (const { parent, via } of nodes.reverse()) {
@@ -216,8 +220,9 @@ export class RealRuns {
   }
 
   /**
-   * Lets a short, round amount of time pass, so that the values in `point` get into the given zone, and returns the new
-   * values. Undefined if that is impossible, for example because a clock would have to run at more than twice its rate.
+   * Lets a short, round amount of time pass, so that the values in `point` get into the given zone,
+   * and returns the new values. Undefined if that is impossible, for example because a clock would
+   * have to run at more than twice its rate.
    */
   #waitInto(
     { zone, waitMs, node }: Waypoint,
@@ -238,7 +243,8 @@ export class RealRuns {
       return [Math.max(0, low - point[clock]!), Math.min(high - point[clock]!, left)] as const;
     };
     const latest = timeLeftAt(point, deadlines) === 0 ? 0 : movesOf(nowIndex)[1];
-    // Lower limits on how long the run has to wait, so that each drifting clock can reach a time that the zone allows.
+    // Lower limits on how long the run has to wait, so that each drifting clock can reach a time
+    // that the zone allows.
     const needs = clocks.slice(1).flatMap((clock) => {
       const n = point.length;
       const ahead = point[clock]! - point[nowIndex]!;
@@ -268,8 +274,8 @@ export class RealRuns {
   }
 
   /**
-   * Splits the time between two steps into periods in which each clock has a constant rate. A drifting clock first
-   * stands still or runs twice as fast, and then runs at the true rate.
+   * Splits the time between two steps into periods in which each clock has a constant rate. A
+   * drifting clock first stands still or runs twice as fast, and then runs at the true rate.
    */
   #evenWaits({ discrete, before, after }: PointStep): readonly PointStep[] {
     const { clocks } = this.#steps.waits;

@@ -1,6 +1,7 @@
 /**
- * Replays the runs that zones have found, with concrete times and counters and without zones. A widened zone may
- * contain states that no run reaches, so only a replayed run counts as a counterexample or a witness.
+ * Replays the runs that zones have found, with concrete times and counters and without zones. A
+ * widened zone may contain states that no run reaches, so only a replayed run counts as a
+ * counterexample or a witness.
  */
 import { pausesAfter, type Pausable } from '../../engine/explore/pausable.ts';
 import { judges } from '../../engine/refinement.ts';
@@ -40,25 +41,29 @@ import { hasBound, withoutDrift } from './scope.ts';
 import { nowIndex } from './zone.ts';
 
 /**
- * Roughly how many microseconds it takes to build a `System` for a replay, to test one initial state, and to replay one
- * step.
+ * Roughly how many microseconds it takes to build a `System` for a replay, to test one initial
+ * state, and to replay one step.
  */
 const workOf = { system: 10_000, initialState: 30, step: 300 };
 
 /**
- * The most initial states that the model may have in a replay: `traced` if the replay is to give a trace, and `cheap`
- * if it only looks for mistakes in the spec. There is one initial state for each way in which the clocks can be off,
- * and with short ticks these can be too many.
+ * The most initial states that the model may have in a replay: `traced` if the replay is to give a
+ * trace, and `cheap` if it only looks for mistakes in the spec. There is one initial state for each
+ * way in which the clocks can be off, and with short ticks these can be too many.
  */
 const startsMax = { cheap: 2000, traced: 50_000 };
 
-/** Replays the runs of the zone search with concrete times and counters, as the plain search would take them. */
+/**
+ * Replays the runs of the zone search with concrete times and counters, as the plain search would
+ * take them.
+ */
 export class Replays {
   /** An estimate of the microseconds spent on replays. */
   work = 0;
   /**
-   * The properties for which a run was found but not replayed. The clocks drift so far in that run that a replay would
-   * need too many initial states: one for each way in which the clocks can be off.
+   * The properties for which a run was found but not replayed. The clocks drift so far in that run
+   * that a replay would need too many initial states: one for each way in which the clocks can be
+   * off.
    */
   readonly skipped = new Set<string>();
   readonly #model: Model;
@@ -70,11 +75,11 @@ export class Replays {
   }
 
   /**
-   * Replays a run, and returns its trace if it is a counterexample or a witness for the property `name`. The optimized
-   * engine and the reference interpreter must agree on that.
+   * Replays a run, and returns its trace if it is a counterexample or a witness for the property
+   * `name`. The optimized engine and the reference interpreter must agree on that.
    *
-   * @throws SpecError if the run shows an error in a chart or a property; Unsupported if the run leaves the spec's
-   *   `constraint`.
+   * @throws SpecError if the run shows an error in a chart or a property; Unsupported if the run
+   *   leaves the spec's `constraint`.
    */
   traceOf(run: PointRun, name: string): Pausable<Trace | undefined> {
     return this.#withSystem([run], startsMax.traced, (system) => this.#traceIn(system, run, name));
@@ -105,8 +110,9 @@ export class Replays {
   }
 
   /**
-   * Makes a `System` and replays some runs in it, so that the tests for mistakes in the spec, such as misspelled names,
-   * have concrete data. The properties are evaluated along each run, and on each step from the run's last state.
+   * Makes a `System` and replays some runs in it, so that the tests for mistakes in the spec, such
+   * as misspelled names, have concrete data. The properties are evaluated along each run, and on
+   * each step from the run's last state.
    *
    * @throws SpecError if that shows an error in a chart or a property.
    */
@@ -131,7 +137,10 @@ export class Replays {
     return system;
   }
 
-  /** The initial states of a system that match the start of a run, including how far each clock is off. */
+  /**
+   * The initial states of a system that match the start of a run, including how far each clock is
+   * off.
+   */
   #startsOf(system: System, { start, steps }: PointRun): readonly Int32Array[] {
     const { model } = system.stateSlots;
     const { drifting } = this.#steps.waits;
@@ -147,8 +156,9 @@ export class Replays {
   }
 
   /**
-   * Replays the steps of a run in a `System`, and returns its states and actions. Undefined if an action isn't enabled,
-   * or if the caller's test `shows` rejects the replayed run, for example because it violates nothing.
+   * Replays the steps of a run in a `System`, and returns its states and actions. Undefined if an
+   * action isn't enabled, or if the caller's test `shows` rejects the replayed run, for example
+   * because it violates nothing.
    */
   *#follow(
     system: System,
@@ -214,8 +224,8 @@ export class Replays {
     const ms = after[nowIndex]! - before[nowIndex]!;
     const errors = waits.drifting.flatMap((id, at) => {
       const sign = Math.sign(after[nowIndex + 1 + at]! - before[nowIndex + 1 + at]! - ms);
-      // The drift of a process's clock only has an effect if some code reads the clock or the process has a running
-      // timer. Otherwise the trace leaves that drift out.
+      // The drift of a process's clock only has an effect if some code reads the clock or the
+      // process has a running timer. Otherwise the trace leaves that drift out.
       const isMeasured =
         hasClocks(model) ||
         discrete.state.processes.some(
@@ -231,8 +241,8 @@ export class Replays {
   }
 
   /**
-   * Calls `work` with a `System` for replaying the runs. Its tick is the longest that divides all durations in the
-   * runs.
+   * Calls `work` with a `System` for replaying the runs. Its tick is the longest that divides all
+   * durations in the runs.
    */
   *#withSystem<Result>(
     runs: readonly PointRun[],
@@ -256,17 +266,18 @@ export class Replays {
         new System(instrumenter.clock.isRead ? withClocks(tick) : withTick(this.#model, tick)),
       );
     } catch (error) {
-      // A replay also computes steps that the run doesn't take. Their delays may not be multiples of the tick, or they
-      // may read the clock. The replay is then repeated with ticks of one millisecond.
+      // A replay also computes steps that the run doesn't take. Their delays may not be multiples
+      // of the tick, or they may read the clock. The replay is then repeated with ticks of one
+      // millisecond.
       if (!isOddDelay(error) && horizonAskedBy(error) === undefined) throw error;
       return yield* work(new System(withClocks(1)));
     }
   }
 
   /**
-   * Limits the initial states of a model, which has one for each way in which its clocks can be off. If there are many,
-   * the result only has as much drift as the runs need. If that still gives more than `countMax` initial states, the
-   * result has no drift.
+   * Limits the initial states of a model, which has one for each way in which its clocks can be
+   * off. If there are many, the result only has as much drift as the runs need. If that still gives
+   * more than `countMax` initial states, the result has no drift.
    */
   #withFewStarts(model: Model, runs: readonly PointRun[], countMax: number): Model {
     const { drifting, driftMs } = this.#steps.waits;
@@ -303,8 +314,9 @@ const insideTest = memoize((system: System) => {
 });
 
 /**
- * Ends the zone search because a replayed run has reached a state in which the spec's `constraint` is false. Zones
- * ignore the constraint, so they are only used as long as it seems to cut off no run.
+ * Ends the zone search because a replayed run has reached a state in which the spec's `constraint`
+ * is false. Zones ignore the constraint, so they are only used as long as it seems to cut off no
+ * run.
  */
 function withdraw(): never {
   throw new Unsupported(hasBound);

@@ -17,8 +17,8 @@ export type ZoneSafety = Extract<
 export type ZoneProperty = ZoneSafety | FairProperty;
 
 /**
- * Whether zones can decide a property. A formula with `next` is left out, because zones let time pass without counting
- * that as a definite number of steps.
+ * Whether zones can decide a property. A formula with `next` is left out, because zones let time
+ * pass without counting that as a definite number of steps.
  */
 export function isZoneProperty(property: Property): property is ZoneProperty {
   return (
@@ -26,12 +26,15 @@ export function isZoneProperty(property: Property): property is ZoneProperty {
   );
 }
 
-/** The reason to report if a bound of the user cuts off runs. Zones would ignore that bound, so they decide nothing. */
+/**
+ * The reason to report if a bound of the user cuts off runs. Zones would ignore that bound, so they
+ * decide nothing.
+ */
 export const hasBound = 'the check has a bound';
 
 /**
- * Names the feature of a model that zones can't represent, as a clause for the report. Undefined if the model's
- * declaration has no such feature.
+ * Names the feature of a model that zones can't represent, as a clause for the report. Undefined if
+ * the model's declaration has no such feature.
  */
 export function whyNoZones(model: Model): string | undefined {
   const { monitors, time } = model;

@@ -5,17 +5,20 @@ import type { Instrumenter } from './code/instrumenter.ts';
 import type { Fields } from './counter-fields.ts';
 
 /**
- * How many of the last items of a server's history, such as etcd's revisions, to keep. Whenever code reads further
- * back, the search starts again with the next number.
+ * How many of the last items of a server's history, such as etcd's revisions, to keep. Whenever
+ * code reads further back, the search starts again with the next number.
  */
 const lengths = [0, 1, 2, 4, Infinity];
 
 /**
- * Shortens the histories of ready-made servers, such as that of etcd. If code reads further back, the search starts
- * again.
+ * Shortens the histories of ready-made servers, such as that of etcd. If code reads further back,
+ * the search starts again.
  */
 export class Histories {
-  /** How many of the last items of each server's history, such as etcd's revisions, the current search keeps. */
+  /**
+   * How many of the last items of each server's history, such as etcd's revisions, the current
+   * search keeps.
+   */
   length = lengths[0]!;
   #isTooShort = false;
   readonly #instrumenter: Instrumenter;
@@ -29,7 +32,8 @@ export class Histories {
   }
 
   /**
-   * Prepares a new search: keeps more of each server's history if code has tried to read an item that was discarded.
+   * Prepares a new search: keeps more of each server's history if code has tried to read an item
+   * that was discarded.
    */
   restart(): void {
     if (this.#isTooShort) this.length = lengths.find((one) => one > this.length)!;
@@ -43,8 +47,9 @@ export class Histories {
   };
 
   /**
-   * The context of a server as a property sees it. Zones keep only the end of the server's history. So a property that
-   * reads the history is aborted, and the search starts again with a longer history.
+   * The context of a server as a property sees it. Zones keep only the end of the server's history.
+   * So a property that reads the history is aborted, and the search starts again with a longer
+   * history.
    */
   guarded({ server }: ProcessDeclaration, context: Context): Context {
     if (server?.history === undefined || this.length === Infinity) return context;
@@ -58,7 +63,9 @@ export class Histories {
   }
 }
 
-/** A copy of a server's context or durable data, with only the last `length` items of its history. */
+/**
+ * A copy of a server's context or durable data, with only the last `length` items of its history.
+ */
 export function withShortHistory(
   { server }: Pick<ProcessDeclaration, 'server'>,
   context: Context,

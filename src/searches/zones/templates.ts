@@ -1,6 +1,6 @@
 /**
- * Turns local states and messages into templates: data with a variable in place of each time and each counter. Equal
- * templates are stored once.
+ * Turns local states and messages into templates: data with a variable in place of each time and
+ * each counter. Equal templates are stored once.
  */
 import { messageKey } from '../../engine/reference/reference-network.ts';
 import type { Context, ReferenceMessage } from '../../engine/reference/reference-state.ts';
@@ -28,7 +28,8 @@ import {
 } from './terms.ts';
 
 /**
- * Data with a variable in place of each time and counter. Equal templates have the same `id` and the same variables.
+ * Data with a variable in place of each time and counter. Equal templates have the same `id` and
+ * the same variables.
  */
 export interface Template<Data> {
   readonly id: number;
@@ -38,35 +39,38 @@ export interface Template<Data> {
   readonly terms: readonly Term[];
 }
 
-/** A message with a variable in place of each time and counter. All copies of the message in flight share its `id`. */
+/**
+ * A message with a variable in place of each time and counter. All copies of the message in flight
+ * share its `id`.
+ */
 export interface MessageTemplate extends Pick<Template<unknown>, 'id' | 'terms'> {
   /**
-   * The key by which a state sorts its messages. Messages with the same key, such as those of one queue, keep the order
-   * in which they were sent.
+   * The key by which a state sorts its messages. Messages with the same key, such as those of one
+   * queue, keep the order in which they were sent.
    */
   readonly rank: number;
   /**
-   * The message with separate variables for the `index`-th of its copies in flight. If the model has a `delayMax`, the
-   * last variable is the deadline for the delivery.
+   * The message with separate variables for the `index`-th of its copies in flight. If the model
+   * has a `delayMax`, the last variable is the deadline for the delivery.
    */
   readonly copy: (index: number) => Pick<Template<ReferenceMessage>, 'data' | 'variables'>;
 }
 
 /**
- * In a discrete state, this placeholder stands for any positive delay that was computed from times, such as
- * `until - Date.now()`. No real delay is a fraction.
+ * In a discrete state, this placeholder stands for any positive delay that was computed from times,
+ * such as `until - Date.now()`. No real delay is a fraction.
  */
 export const symbolicDelay = 0.5;
 
 /**
- * The most that one step may add to a counter. With larger increments, a counter could soon pass `valueMax`, which the
- * search assumes that no counter reaches.
+ * The most that one step may add to a counter. With larger increments, a counter could soon pass
+ * `valueMax`, which the search assumes that no counter reaches.
  */
 const counterStepMax = 1e6;
 
 /**
- * Replaces the times and counters in local states, durable data and messages with variables, and stores equal results
- * once. It is only valid as long as the same fields are treated as counters.
+ * Replaces the times and counters in local states, durable data and messages with variables, and
+ * stores equal results once. It is only valid as long as the same fields are treated as counters.
  */
 export class Templates {
   readonly #model: Model;
@@ -90,7 +94,9 @@ export class Templates {
     return this.#ids.getOrInsertComputed(key, () => this.#ids.size);
   }
 
-  /** The local state of a process or a monitor, with a variable in place of each time and counter. */
+  /**
+   * The local state of a process or a monitor, with a variable in place of each time and counter.
+   */
   local(owner: ProcessDeclaration | MonitorDeclaration, state: LocalState): Template<LocalState> {
     return this.#locals.getOrInsertComputed(state, () => {
       const role = 'role' in owner ? owner.role : owner.id;
@@ -118,7 +124,9 @@ export class Templates {
     });
   }
 
-  /** The durable data of a process that is down, with a variable in place of each time and counter. */
+  /**
+   * The durable data of a process that is down, with a variable in place of each time and counter.
+   */
   disk(owner: ProcessDeclaration, recovered: Context): Template<Context> {
     const { id, role } = owner;
     const { toTemplate, variables, terms } = this.#templateMaker(`disk ${id}`, 'context');
@@ -159,8 +167,9 @@ export class Templates {
     { from, to, message: sent }: Pick<ReferenceMessage, 'from' | 'to' | 'message'>,
     index: number,
   ) {
-    // The variables are named after the message's content, not its id. Ids change when the search starts again, but the
-    // cached steps that receive the message are kept, and refer to these variables.
+    // The variables are named after the message's content, not its id. Ids change when the search
+    // starts again, but the cached steps that receive the message are kept, and refer to these
+    // variables.
     const name = `${from} ${to} ${orderedText(sent)} ${index}`;
     const { toTemplate, variables } = this.#templateMaker(name, 'copy');
     const message = toTemplate(sent, sent.type);
@@ -177,9 +186,9 @@ export class Templates {
   }
 
   /**
-   * Makes a function that copies data with a new variable for each time and counter, and the lists in which that
-   * function collects the variables and their values. With the kind `copy`, the data is a message that has been
-   * converted before, so its ordinary numbers stay as they are.
+   * Makes a function that copies data with a new variable for each time and counter, and the lists
+   * in which that function collects the variables and their values. With the kind `copy`, the data
+   * is a message that has been converted before, so its ordinary numbers stay as they are.
    */
   #templateMaker(owner: string, kind: 'context' | 'message' | 'copy') {
     const isContext = kind === 'context';
@@ -211,8 +220,8 @@ export class Templates {
       // A reference to an actor contains an index, which must not be mistaken for a counter.
       if ('xstate$$type' in data) return data;
       this.#fields.noteSize(field, membersOf(data).length);
-      // Constant objects of the user's code are copied, too. Otherwise a state with such a constant and a state with an
-      // equal object would count as different.
+      // Constant objects of the user's code are copied, too. Otherwise a state with such a constant
+      // and a state with an equal object would count as different.
       return copies.getOrInsertComputed(data, () => {
         if (isSymbolicDate(data))
           return replaceSymbols(data, (symbol) => replaceByVariable(symbol, field));
@@ -238,8 +247,8 @@ export class Templates {
   }
 
   /**
-   * The value to assign to the variable that replaces a stored time or counter. For a time that was rounded to whole
-   * seconds, this is the time before rounding.
+   * The value to assign to the variable that replaces a stored time or counter. For a time that was
+   * rounded to whole seconds, this is the time before rounding.
    */
   #storedTerm(value: number, field: string): Term {
     const { terms } = this.#operators;
@@ -255,8 +264,8 @@ export class Templates {
   }
 
   /**
-   * The placeholder to store instead of a time or a counter. It stands for the new variable, but is rounded and
-   * formatted like the value that it replaces, for example as whole seconds.
+   * The placeholder to store instead of a time or a counter. It stands for the new variable, but is
+   * rounded and formatted like the value that it replaces, for example as whole seconds.
    */
   #shownLike(value: number, { symbol }: ZoneVariable): number {
     const { terms } = this.#operators;
@@ -270,8 +279,8 @@ export class Templates {
 }
 
 /**
- * Whether a value is an integer that a variable could replace as a counter. Strings of digits qualify, because Redis
- * stores counters that way.
+ * Whether a value is an integer that a variable could replace as a counter. Strings of digits
+ * qualify, because Redis stores counters that way.
  */
 function isWhole(value: unknown): boolean {
   const number = typeof value === 'string' && isNumeral(value) ? Number(value) : value;
@@ -280,7 +289,10 @@ function isWhole(value: unknown): boolean {
   );
 }
 
-/** Serializes data for use as a key. Objects whose keys are in a different order get different texts. */
+/**
+ * Serializes data for use as a key. Objects whose keys are in a different order get different
+ * texts.
+ */
 export function orderedText(data: unknown): string {
   if (typeof data === 'string') return JSON.stringify(data);
   if (!isObject(data)) return `${String(data)}${typeof data === 'bigint' ? 'n' : ''}`;

@@ -1,8 +1,8 @@
 /**
- * Placeholders for times and counters whose values are unknown. The code calls them *symbols*, but they aren't
- * JavaScript Symbols: each is a reserved number near 7e300, so XState and the rest of the checker carry it like any
- * other data. In a string, a placeholder appears as the digits of that number. A `Date` can't hold such a number, so
- * each placeholder also has a reserved date.
+ * Placeholders for times and counters whose values are unknown. The code calls them *symbols*, but
+ * they aren't JavaScript Symbols: each is a reserved number near 7e300, so XState and the rest of
+ * the checker carry it like any other data. In a string, a placeholder appears as the digits of
+ * that number. A `Date` can't hold such a number, so each placeholder also has a reserved date.
  */
 import { startTime } from '../../protocol/clock-time.ts';
 import { withParts } from '../../protocol/values/copies.ts';
@@ -13,33 +13,37 @@ import { timeRangeMs } from '../../protocol/stored-times.ts';
 import { Decider, Unsupported, type CodeSite, type ZoneVariable } from './cases.ts';
 
 /**
- * What a placeholder for an unknown time or counter stands for: `plus - minus + offset`, such as `now - seenAt + 100`.
- * If there is nothing to add or to subtract, that variable is the constant zero.
+ * What a placeholder for an unknown time or counter stands for: `plus - minus + offset`, such as
+ * `now - seenAt + 100`. If there is nothing to add or to subtract, that variable is the constant
+ * zero.
  */
 export interface Term {
   readonly plus: ZoneVariable;
   readonly minus: ZoneVariable;
   readonly offset: number;
   /**
-   * The form in which the user's code sees the value: seconds, or an ISO date string without its final `Z`. Undefined
-   * for milliseconds and counters.
+   * The form in which the user's code sees the value: seconds, or an ISO date string without its
+   * final `Z`. Undefined for milliseconds and counters.
    */
   readonly format?: 'seconds' | 'iso' | undefined;
 }
 
-/** The global `Date` class. Zones only use it to convert given times, and never to read the real clock. */
+/**
+ * The global `Date` class. Zones only use it to convert given times, and never to read the real
+ * clock.
+ */
 // oxlint-disable-next-line no-restricted-globals -- See above.
 export const dateClass = Date;
 
 /**
- * A `Date` for an unknown time holds this value plus the index of the time's placeholder. That is over 200,000 years
- * away, so no real date collides.
+ * A `Date` for an unknown time holds this value plus the index of the time's placeholder. That is
+ * over 200,000 years away, so no real date collides.
  */
 const reservedTime = 7_123_456e9;
 
 /**
- * How many numbers can serve as placeholders for unknown times and counters: those from 7e300 to 7.4e300 that
- * `symbolAt` makes.
+ * How many numbers can serve as placeholders for unknown times and counters: those from 7e300 to
+ * 7.4e300 that `symbolAt` makes.
  */
 const symbolsMax = 4e7;
 
@@ -48,13 +52,17 @@ function symbolAt(index: number): number {
 }
 
 /**
- * Like `new Date(time)`, but a placeholder for an unknown time becomes the date that is reserved for that placeholder.
+ * Like `new Date(time)`, but a placeholder for an unknown time becomes the date that is reserved
+ * for that placeholder.
  */
 export function dateOf(time: number): Date {
   return new dateClass(isSymbol(time) ? reservedTime + Number(String(time).slice(2, 10)) : time);
 }
 
-/** Like `date.getTime()`, but a date that stands for an unknown time gives the placeholder for that time. */
+/**
+ * Like `date.getTime()`, but a date that stands for an unknown time gives the placeholder for that
+ * time.
+ */
 export function timeInDate(date: Date): number {
   const time = new dateClass(date).getTime();
   return time >= reservedTime && time < reservedTime + symbolsMax
@@ -75,24 +83,32 @@ export function startOfSecond(ms: number): number {
 /** Matches the digits of each placeholder for an unknown time or counter in a string. */
 export const symbolInText = /7\.\d{8}1e\+300/g;
 
-/** Whether a value is one of the reserved numbers that serve as placeholders for unknown times and counters. */
+/**
+ * Whether a value is one of the reserved numbers that serve as placeholders for unknown times and
+ * counters.
+ */
 export function isSymbol(value: unknown): boolean {
   return typeof value === 'number' && value > 7e300 && value < 7.4e300;
 }
 
-/** Whether a value is a string that contains a placeholder for an unknown time or counter, as `job-${id}` may. */
+/**
+ * Whether a value is a string that contains a placeholder for an unknown time or counter, as
+ * `job-${id}` may.
+ */
 export function isSymbolicText(value: unknown): boolean {
   return typeof value === 'string' && value.length > 15 && value.search(symbolInText) >= 0;
 }
 
-/** Whether a value is a placeholder for an unknown time or counter, or a string that contains one. */
+/**
+ * Whether a value is a placeholder for an unknown time or counter, or a string that contains one.
+ */
 export function isSymbolic(value: unknown): boolean {
   return isSymbol(value) || isSymbolicText(value);
 }
 
 /**
- * Lists all placeholders for unknown times and counters in a value, including those inside strings, dates and nested
- * objects.
+ * Lists all placeholders for unknown times and counters in a value, including those inside strings,
+ * dates and nested objects.
  */
 export function symbolsIn(data: unknown, seen = new Set<object>()): readonly number[] {
   if (isSymbolicDate(data)) return [timeInDate(data as Date)];
@@ -102,8 +118,9 @@ export function symbolsIn(data: unknown, seen = new Set<object>()): readonly num
 }
 
 /**
- * Replaces each placeholder for an unknown time or counter with the result of `replace`. The value may be a
- * placeholder, a date that stands for one, or a string that contains some. Any other value stays as it is.
+ * Replaces each placeholder for an unknown time or counter with the result of `replace`. The value
+ * may be a placeholder, a date that stands for one, or a string that contains some. Any other value
+ * stays as it is.
  */
 export function replaceSymbols(
   value: unknown,
@@ -117,8 +134,8 @@ export function replaceSymbols(
 }
 
 /**
- * The search assumes that all times and counters stay below this value, so that all sums are exact. As a time, it is in
- * the year 5138.
+ * The search assumes that all times and counters stay below this value, so that all sums are exact.
+ * As a time, it is in the year 5138.
  */
 export const valueMax = 1e14;
 
@@ -129,22 +146,24 @@ export const valueMax = 1e14;
 export const timeMin = startTime / 2;
 
 /**
- * If one call of the user's code compares the same two variables with more constants than this, it probably loops up to
- * an unknown value, as in `for (let i = 0; i < version; i++)`.
+ * If one call of the user's code compares the same two variables with more constants than this, it
+ * probably loops up to an unknown value, as in `for (let i = 0; i < version; i++)`.
  */
 const constantsMax = 24;
 
 const inexactSeconds = 'has rounding errors in the seconds of';
 
 /**
- * Whether a number of seconds may have a rounding error. Only eighths of a second are both whole milliseconds and exact
- * in binary.
+ * Whether a number of seconds may have a rounding error. Only eighths of a second are both whole
+ * milliseconds and exact in binary.
  */
 function hasInexactFraction(seconds: number): boolean {
   return Math.abs(seconds % 0.125) > 0;
 }
 
-/** Makes the placeholders for unknown times and counters in one search, and adds and compares them. */
+/**
+ * Makes the placeholders for unknown times and counters in one search, and adds and compares them.
+ */
 export class Terms {
   readonly #terms = new Map<number, Term>();
   readonly #symbols = new Map<string, number>();
@@ -152,16 +171,22 @@ export class Terms {
   readonly zero: ZoneVariable = { kind: 'counter', field: '', symbol: 0 };
   readonly now = this.variable('now', 'time', '');
   readonly decider = new Decider();
-  /** The expression of the user's code that is running. If zones can't represent what it does, the error quotes it. */
+  /**
+   * The expression of the user's code that is running. If zones can't represent what it does, the
+   * error quotes it.
+   */
   site: CodeSite | undefined;
-  /** Whether a comparison such as `time > 0` has assumed that all stored times are later than {@link timeMin}. */
+  /**
+   * Whether a comparison such as `time > 0` has assumed that all stored times are later than
+   * {@link timeMin}.
+   */
   needsRecentTimes = false;
   /** Called with each comparison of counters, in the form `plus - minus + offset <= 0`. */
   onCounterTest: ((test: Term) => void) | undefined;
 
   /**
-   * The zone variable with this name, kind and field, created on first use. Each variable gets a reserved number as its
-   * placeholder, and later variables get higher numbers.
+   * The zone variable with this name, kind and field, created on first use. Each variable gets a
+   * reserved number as its placeholder, and later variables get higher numbers.
    */
   variable(name: string, kind: ZoneVariable['kind'], field: string, rounds?: number): ZoneVariable {
     return this.#variables.getOrInsertComputed(`${name} ${kind} ${field}`, () => {
@@ -185,8 +210,8 @@ export class Terms {
   }
 
   /**
-   * What a number stands for, as `plus - minus + offset`. The number may be a placeholder for an unknown time or
-   * counter. An ordinary number gives only an `offset`.
+   * What a number stands for, as `plus - minus + offset`. The number may be a placeholder for an
+   * unknown time or counter. An ordinary number gives only an `offset`.
    */
   termOf(value: number): Term {
     if (!isSymbol(value)) return { plus: this.zero, minus: this.zero, offset: value };
@@ -204,29 +229,32 @@ export class Terms {
   }
 
   /**
-   * Whether a placeholder for an unknown time stands for seconds or for an ISO date string. Undefined for milliseconds,
-   * counters and ordinary values.
+   * Whether a placeholder for an unknown time stands for seconds or for an ISO date string.
+   * Undefined for milliseconds, counters and ordinary values.
    */
   formatOf(value: unknown): Term['format'] {
     return this.#terms.get(value as number)?.format;
   }
 
-  /** Converts the placeholder for an unknown time or duration to another format, by default to milliseconds. */
+  /**
+   * Converts the placeholder for an unknown time or duration to another format, by default to
+   * milliseconds.
+   */
   inFormat(symbol: number, format?: Term['format']): number {
     return this.#symbolOf({ ...this.termOf(symbol), format });
   }
 
   /**
-   * Whether a value is a placeholder for an unknown number of seconds that may have a fraction, such as
-   * `Date.now() / 1000`.
+   * Whether a value is a placeholder for an unknown number of seconds that may have a fraction,
+   * such as `Date.now() / 1000`.
    */
   isFractional(value: unknown): boolean {
     return this.formatOf(value) === 'seconds' && this.roundedDown(value as number) !== value;
   }
 
   /**
-   * Rounds an unknown time or duration down to whole seconds. Returns a placeholder in the same format as the given
-   * one.
+   * Rounds an unknown time or duration down to whole seconds. Returns a placeholder in the same
+   * format as the given one.
    */
   roundedDown(symbol: number): number {
     const { plus, minus, offset, format } = this.termOf(symbol);
@@ -239,14 +267,14 @@ export class Terms {
   }
 
   /**
-   * Converts two operands from seconds to milliseconds. Aborts the user's code as unsupported if floating-point errors
-   * in the seconds could change a result.
+   * Converts two operands from seconds to milliseconds. Aborts the user's code as unsupported if
+   * floating-point errors in the seconds could change a result.
    */
   #inMilliseconds(...operands: [number, number]): [number, number] {
     if (operands.some((one) => isSymbol(one) && this.formatOf(one) !== 'seconds'))
       this.refuse('mixes seconds with', operands);
-    // From 2004 to 2038, all timestamps in seconds have the same binary exponent. So two timestamps with the same
-    // fraction have the same rounding error.
+    // From 2004 to 2038, all timestamps in seconds have the same binary exponent. So two timestamps
+    // with the same fraction have the same rounding error.
     const isExact = operands.every(isSymbol)
       ? operands.every((one) => this.isTime(one)) || !operands.some((one) => this.isFractional(one))
       : !operands.some(hasInexactFraction);
@@ -257,7 +285,10 @@ export class Terms {
     ];
   }
 
-  /** The sum or the difference of two numbers, which may be placeholders for unknown times and counters. */
+  /**
+   * The sum or the difference of two numbers, which may be placeholders for unknown times and
+   * counters.
+   */
   add(one: number, other: number, sign: 1 | -1 = 1): number {
     if (!Number.isFinite(one) || !Number.isFinite(other)) return one + sign * other;
     if (this.formatOf(one) ?? this.formatOf(other)) {
@@ -299,8 +330,8 @@ export class Terms {
   }
 
   /**
-   * Whether `one <= other`, for numbers that may be placeholders for unknown times and counters. If the zone allows
-   * both answers, the user's code runs once with each answer.
+   * Whether `one <= other`, for numbers that may be placeholders for unknown times and counters. If
+   * the zone allows both answers, the user's code runs once with each answer.
    */
   isAtMost(one: number, other: number): boolean {
     if (!isSymbol(one) && !isSymbol(other)) return one <= other;
@@ -326,13 +357,14 @@ export class Terms {
   }
 
   /**
-   * Whether `plus - minus <= most`, where at least one variable is a time that was rounded down to whole seconds. The
-   * difference before rounding decides that, except in a band of 999 ms. There the answer depends on where a second
-   * begins, so both answers are tried.
+   * Whether `plus - minus <= most`, where at least one variable is a time that was rounded down to
+   * whole seconds. The difference before rounding decides that, except in a band of 999 ms. There
+   * the answer depends on where a second begins, so both answers are tried.
    */
   #isRoundedAtMost(plus: ZoneVariable, minus: ZoneVariable, most: number): boolean {
-    // `a <= b` and `b < a` must get opposite answers, even if a comparison of whole seconds has to be guessed. So both
-    // are turned into the same question, by putting the variables in a fixed order, with the constant zero last.
+    // `a <= b` and `b < a` must get opposite answers, even if a comparison of whole seconds has to
+    // be guessed. So both are turned into the same question, by putting the variables in a fixed
+    // order, with the constant zero last.
     if (plus.symbol < minus.symbol) return !this.#isRoundedAtMost(minus, plus, -1 - most);
     const unrounded = this.add(plus.rounds ?? plus.symbol, minus.rounds ?? minus.symbol, -1);
     if (minus === this.zero) return this.isAtMost(unrounded, startOfSecond(most) + 999);
@@ -345,8 +377,8 @@ export class Terms {
   }
 
   /**
-   * Whether `one === other`, for numbers that may be placeholders for unknown times and counters. If the zone allows
-   * both answers, the user's code runs once with each answer.
+   * Whether `one === other`, for numbers that may be placeholders for unknown times and counters.
+   * If the zone allows both answers, the user's code runs once with each answer.
    */
   isEqual(one: number, other: number): boolean {
     return (
@@ -356,8 +388,8 @@ export class Terms {
   }
 
   /**
-   * Computes the concrete value of a placeholder for an unknown time or counter, given the values of the zone's
-   * variables. A time is in milliseconds, whatever its format.
+   * Computes the concrete value of a placeholder for an unknown time or counter, given the values
+   * of the zone's variables. A time is in milliseconds, whatever its format.
    */
   evaluate(symbol: number, valueOf: (variable: ZoneVariable) => number): number {
     const { plus, minus, offset } = this.termOf(symbol);
@@ -367,8 +399,8 @@ export class Terms {
   }
 
   /**
-   * Makes a function that copies data, and replaces the placeholders for unknown times and counters with concrete
-   * values. `point` has the value of each of the `variables`.
+   * Makes a function that copies data, and replaces the placeholders for unknown times and counters
+   * with concrete values. `point` has the value of each of the `variables`.
    */
   filling(
     variables: readonly ZoneVariable[],
@@ -391,9 +423,11 @@ export class Terms {
   }
 
   /**
-   * Aborts the user's code, because zones can't represent what it does with the unknown times or counters in `data`.
+   * Aborts the user's code, because zones can't represent what it does with the unknown times or
+   * counters in `data`.
    *
-   * @param does - The start of the reason, such as "computes with". The words "a time" or "a counter" are appended.
+   * @param does - The start of the reason, such as "computes with". The words "a time" or "a
+   *   counter" are appended.
    */
   refuse(does: string, ...data: readonly unknown[]): never {
     const variables = symbolsIn(data)
@@ -404,8 +438,8 @@ export class Terms {
   }
 
   /**
-   * Aborts the user's code, because zones can't represent what it does. The call counts as failed even if that code
-   * catches the error.
+   * Aborts the user's code, because zones can't represent what it does. The call counts as failed
+   * even if that code catches the error.
    */
   giveUp(does: string, variables: readonly ZoneVariable[] = []): never {
     this.decider.refusal ??= new Unsupported(does, this.site, variables);

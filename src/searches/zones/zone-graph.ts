@@ -1,8 +1,8 @@
 /**
- * Computes the steps between discrete states, each with the part of a zone in which it is enabled. The reference
- * interpreter (Faultline's simple, unoptimized semantics) takes the steps, so faults and networks have only one
- * definition. A step depends on few of a state's processes and messages, and is reused for all states that agree on
- * those.
+ * Computes the steps between discrete states, each with the part of a zone in which it is enabled.
+ * The reference interpreter (Faultline's simple, unoptimized semantics) takes the steps, so faults
+ * and networks have only one definition. A step depends on few of a state's processes and messages,
+ * and is reused for all states that agree on those.
  */
 import { overBudgetKey } from '../../engine/reference/reference-budgets.ts';
 import type {
@@ -38,8 +38,8 @@ import type { Term } from './terms.ts';
 import { afterUpdate, type Update, type Zone } from './zone.ts';
 
 /**
- * The processes and messages that the actions of one process, or of the network, can read or change. In addition, any
- * action may use the faults, the monitors and the clocks.
+ * The processes and messages that the actions of one process, or of the network, can read or
+ * change. In addition, any action may use the faults, the monitors and the clocks.
  */
 interface Neighborhood {
   /** The id of the process whose actions these are, or null for the actions of the network. */
@@ -50,52 +50,61 @@ interface Neighborhood {
 }
 
 /**
- * The result of a step: the new faults and monitors, and the new values of the processes and messages that the step can
- * read or change. All discrete states that agree on this data before the step share the result.
+ * The result of a step: the new faults and monitors, and the new values of the processes and
+ * messages that the step can read or change. All discrete states that agree on this data before the
+ * step share the result.
  */
 export interface ZoneEffect extends DiscreteParts<SymbolicMessage> {
   readonly id: number;
   /**
-   * The action of the step. The times and counters in its data refer to the variables of the state before the step. For
-   * the artificial step into an initial state, this is the index of that state.
+   * The action of the step. The times and counters in its data refer to the variables of the state
+   * before the step. For the artificial step into an initial state, this is the index of that
+   * state.
    */
   readonly action: Action | number;
   readonly role: 'progress' | 'repair' | 'fault';
   readonly neighborhood: Neighborhood;
-  /** The process that takes the step, as it was before the step. Undefined for the network and for an initial state. */
+  /**
+   * The process that takes the step, as it was before the step. Undefined for the network and for
+   * an initial state.
+   */
   readonly process: ReferenceProcess | undefined;
   /**
-   * The state after the step. This object is reused for all states that agree on the processes and messages that the
-   * step can read or change (its `neighborhood`). So its other processes and messages may be wrong: don't read them.
+   * The state after the step. This object is reused for all states that agree on the processes and
+   * messages that the step can read or change (its `neighborhood`). So its other processes and
+   * messages may be wrong: don't read them.
    */
   readonly after: ReferenceState;
   /**
-   * The steps of charts that were computed for this action. They include those from the other branches of the action's
-   * code, which this result doesn't use.
+   * The steps of charts that were computed for this action. They include those from the other
+   * branches of the action's code, which this result doesn't use.
    */
   readonly locals: readonly OwnedStep[];
   /** If the step takes one copy from a summary of messages, that summary. */
   readonly summary: SymbolicMessage | undefined;
-  /** Whether the step is a delivery or a timeout without a delay, so that no time can pass before it. */
+  /**
+   * Whether the step is a delivery or a timeout without a delay, so that no time can pass before
+   * it.
+   */
   readonly isInstant: boolean;
   /**
-   * Whether the step exceeds the budget of a stimulus or a timer. Such a step counts as enabled, but the search doesn't
-   * go on after it.
+   * Whether the step exceeds the budget of a stimulus or a timer. Such a step counts as enabled,
+   * but the search doesn't go on after it.
    */
   readonly isOverBudget: boolean;
 }
 
 /**
- * An edge of the zone graph: a step, the part of a zone in which it is enabled, and the discrete state that it leads
- * to.
+ * An edge of the zone graph: a step, the part of a zone in which it is enabled, and the discrete
+ * state that it leads to.
  */
 export interface ZoneEdge extends Update {
   readonly zone: Zone;
   readonly effect: ZoneEffect;
   readonly target: DiscreteState;
   /**
-   * The comparisons of times in whole seconds whose answers were guessed, because a zone doesn't know where a second
-   * begins. If there are any, the step is possible but not certain.
+   * The comparisons of times in whole seconds whose answers were guessed, because a zone doesn't
+   * know where a second begins. If there are any, the step is possible but not certain.
    */
   readonly guesses: readonly AnsweredTest[];
   /** Whether the step merges a copy of a message into a summary. */
@@ -105,8 +114,8 @@ export interface ZoneEdge extends Update {
 type Enabling = Pick<Case<unknown>, 'zone' | 'guesses'>;
 
 /**
- * The successors of a zone: its edges, always in the same order, and the parts of the zone in which a step throws an
- * error.
+ * The successors of a zone: its edges, always in the same order, and the parts of the zone in which
+ * a step throws an error.
  */
 interface Expansion {
   readonly variables: readonly ZoneVariable[];
@@ -115,47 +124,51 @@ interface Expansion {
 }
 
 /**
- * The graph of a model's zones and the steps between them. Its edges are computed on demand. It is only valid as long
- * as the same fields are treated as counters.
+ * The graph of a model's zones and the steps between them. Its edges are computed on demand. It is
+ * only valid as long as the same fields are treated as counters.
  */
 export class ZoneGraph {
   readonly discreteStates: DiscreteStateTable;
   /** The results of all steps that are enabled in some zone found so far, by id. */
   readonly effects: ZoneEffect[] = [];
   /**
-   * The absolute values of the constants that steps add to times, such as the delays of timers. A growing bound of a
-   * zone is widened to such constants.
+   * The absolute values of the constants that steps add to times, such as the delays of timers. A
+   * growing bound of a zone is widened to such constants.
    */
   readonly durations = new Set<number>();
   /** How many edges have been computed. It goes into the estimate of the work. */
   edgeCount = 0;
   readonly #steps: SymbolicSteps;
   /**
-   * After each step, drops the messages that can never arrive, and merges older copies of a message into a summary.
-   * Undefined if messages hadn't piled up yet when this graph was made.
+   * After each step, drops the messages that can never arrive, and merges older copies of a message
+   * into a summary. Undefined if messages hadn't piled up yet when this graph was made.
    */
   readonly #summaries: MessageSummaries | undefined;
   readonly #reference: Reference;
   readonly #neighborhoods: readonly Neighborhood[];
   readonly #starts: Cases<readonly ZoneEffect[]>;
   /**
-   * Gives a number to each combination of a process (or the network) and the data that its actions can read. That
-   * number is the index into the cache `#moves`.
+   * Gives a number to each combination of a process (or the network) and the data that its actions
+   * can read. That number is the index into the cache `#moves`.
    */
   readonly #surroundings = new IdLists();
   /**
-   * A cache of steps. For each process (or the network) and the data that it can read, as numbered by `#surroundings`,
-   * this holds the results of each action that could be enabled.
+   * A cache of steps. For each process (or the network) and the data that it can read, as numbered
+   * by `#surroundings`, this holds the results of each action that could be enabled.
    */
   readonly #moves: Cases<Cases<readonly ZoneEffect[]>[]>[] = [];
   /**
-   * For the id of each discrete state, the ids of the states that it leads to by a step before which no time can pass,
-   * such as a timeout with the delay 0. A cycle of such steps would stop time.
+   * For the id of each discrete state, the ids of the states that it leads to by a step before
+   * which no time can pass, such as a timeout with the delay 0. A cycle of such steps would stop
+   * time.
    */
   readonly #instantTargets = new Map<number, Set<number>>();
   /** The discrete states to which each one leads. Only a model with budgets fills this. */
   readonly #successors = new Map<DiscreteState, Set<DiscreteState>>();
-  /** Whether a message or a timer without a delay has occurred. Only then is `#instantTargets` filled. */
+  /**
+   * Whether a message or a timer without a delay has occurred. Only then is `#instantTargets`
+   * filled.
+   */
   #mayStopTime = false;
 
   constructor(steps: SymbolicSteps, summaries: MessageSummaries) {
@@ -178,7 +191,8 @@ export class ZoneGraph {
   }
 
   /**
-   * Computes all steps that are enabled somewhere in a zone, and the parts of the zone in which a step throws an error.
+   * Computes all steps that are enabled somewhere in a zone, and the parts of the zone in which a
+   * step throws an error.
    */
   expand(discrete: DiscreteState, zone: Zone): Expansion {
     const { parts, variables } = discrete;
@@ -190,8 +204,8 @@ export class ZoneGraph {
         const moves = offered.value ?? [];
         for (let at = 0; at < moves.length; at += 1) {
           this.#addEdges(moves[at]!, parts, offered, found);
-          // Most candidate actions are disabled whatever the times and counters are. Remove such an action from the
-          // cached list, so that it isn't tried again.
+          // Most candidate actions are disabled whatever the times and counters are. Remove such an
+          // action from the cached list, so that it isn't tried again.
           if (moves[at]!.constant?.length === 0) {
             moves.splice(at, 1);
             at -= 1;
@@ -209,8 +223,8 @@ export class ZoneGraph {
   }
 
   /**
-   * The zones that a run can reach by taking an edge and then letting any amount of time pass. Empty if the step
-   * exceeds a budget.
+   * The zones that a run can reach by taking an edge and then letting any amount of time pass.
+   * Empty if the step exceeds a budget.
    */
   zonesAfter(edge: ZoneEdge): readonly Zone[] {
     const { isTimed, waits } = this.#steps;
@@ -219,7 +233,10 @@ export class ZoneGraph {
     return isTimed ? waits.after(next, edge.target.layout.deadlines) : [next];
   }
 
-  /** The discrete states to which a step from some zone leads, even beyond a budget. Empty if the model has no budgets. */
+  /**
+   * The discrete states to which a step from some zone leads, even beyond a budget. Empty if the
+   * model has no budgets.
+   */
   successorsOf(discrete: DiscreteState): Iterable<DiscreteState> {
     return this.#successors.get(discrete) ?? [];
   }
@@ -230,8 +247,8 @@ export class ZoneGraph {
   }
 
   /**
-   * Whether time may stop. That needs a cycle of deliveries and timeouts, during which something without a delay is
-   * always due.
+   * Whether time may stop. That needs a cycle of deliveries and timeouts, during which something
+   * without a delay is always due.
    */
   hasInstantCycle(): boolean {
     const left = new Map([...this.#instantTargets].reverse());
@@ -274,8 +291,9 @@ export class ZoneGraph {
   }
 
   /**
-   * Converts the state after a step into the form that the zone graph caches. A step that takes a message from a
-   * summary has two results: either the message was the last copy, or more copies remain.
+   * Converts the state after a step into the form that the zone graph caches. A step that takes a
+   * message from a summary has two results: either the message was the last copy, or more copies
+   * remain.
    */
   #effectsOf(
     neighborhood: Neighborhood,
@@ -301,7 +319,8 @@ export class ZoneGraph {
     const isStart = typeof action === 'number';
     if (!isStart && action.kind === 'reorder' && old.some(({ isSummary }) => isSummary))
       this.#steps.terms.giveUp('lets a request overtake others that have piled up');
-    // A delivery or a loss takes one copy from a summary, whereas a partition or a restart loses all its copies.
+    // A delivery or a loss takes one copy from a summary, whereas a partition or a restart loses
+    // all its copies.
     const takesOne =
       !isStart && 'from' in (action.kind === 'crash' ? (action.during?.action ?? action) : action);
     const summary = takesOne
@@ -315,8 +334,9 @@ export class ZoneGraph {
     return [messages, ...(summary ? [withRestOfSummary(summary, old, messages)] : [])].map(
       (left) => {
         const id = this.effects.length;
-        // A summary stands for finitely many messages, so delivering them one after another can't stop time forever.
-        // That is why `isInstant` is false for a step that leaves the rest of a summary in flight and adds no message.
+        // A summary stands for finitely many messages, so delivering them one after another can't
+        // stop time forever. That is why `isInstant` is false for a step that leaves the rest of a
+        // summary in flight and adds no message.
         const effect: ZoneEffect = {
           id,
           action,
@@ -404,7 +424,8 @@ export class ZoneGraph {
 }
 
 /**
- * Whether a step is a delivery or a timeout before which no time can pass, because something without a delay is due.
+ * Whether a step is a delivery or a timeout before which no time can pass, because something
+ * without a delay is due.
  */
 export function holdsTimeUp(
   { isInstant, action }: ZoneEffect,
@@ -431,17 +452,17 @@ function addUpdate(
 }
 
 /**
- * Whether the action of an edge is certainly enabled in all of the edge's zone. The answer to a comparison of times in
- * whole seconds may have been guessed. A wrong guess only matters here for an action that a guard can disable, such as
- * a stimulus.
+ * Whether the action of an edge is certainly enabled in all of the edge's zone. The answer to a
+ * comparison of times in whole seconds may have been guessed. A wrong guess only matters here for
+ * an action that a guard can disable, such as a stimulus.
  */
 export function isSurelyEnabled(
   { guesses, effect: { action, process } }: ZoneEdge,
   { network }: Model,
 ): boolean {
   if (typeof action === 'number') return true;
-  // Timers with equal delays fire in the order in which they were started. If a delay is computed from times, zones
-  // allow both orders, although only one may be possible.
+  // Timers with equal delays fire in the order in which they were started. If a delay is computed
+  // from times, zones allow both orders, although only one may be possible.
   const timers = action.kind === 'timeout' ? process!.state.timers : [];
   if (timers.length > 1 && timers.some(({ delay }) => delay === symbolicDelay)) return false;
   if (guesses.length === 0) return true;
@@ -451,16 +472,16 @@ export function isSurelyEnabled(
 }
 
 /**
- * The zone directly after taking an edge from `zone`, before any time passes. Undefined if the result is empty, which
- * means that the step only seemed possible because `zone` was widened.
+ * The zone directly after taking an edge from `zone`, before any time passes. Undefined if the
+ * result is empty, which means that the step only seemed possible because `zone` was widened.
  */
 export function arrivalOf(edge: ZoneEdge, zone = edge.zone): Zone | undefined {
   return withAnySummarizedValues(afterUpdate(zone, edge), edge.target);
 }
 
 /**
- * Applies the cached result of a step to a discrete state. The times and counters in the new state still refer to the
- * variables from before the step.
+ * Applies the cached result of a step to a discrete state. The times and counters in the new state
+ * still refer to the variables from before the step.
  */
 export function stateAfterEffect(
   { state }: DiscreteState,
@@ -477,8 +498,9 @@ export function stateAfterEffect(
 
 function neighborhoodsOf(model: Model): readonly Neighborhood[] {
   const { processes, time, network, faults } = model;
-  // With `timeouts: 'accurate'`, a timeout depends on the process that the timer awaits, and on that process's
-  // messages. A server with sessions (`failures`) depends on the faults of its clients.
+  // With `timeouts: 'accurate'`, a timeout depends on the process that the timer awaits, and on
+  // that process's messages. A server with sessions (`failures`) depends on the faults of its
+  // clients.
   const seesAll = time.timeouts === 'accurate';
   const around = (actor: string | null, sees: Neighborhood['sees']): Neighborhood => ({
     actor,
@@ -487,9 +509,10 @@ function neighborhoodsOf(model: Model): readonly Neighborhood[] {
     ),
     sees: seesAll ? () => true : sees,
   });
-  // A process's steps usually don't depend on the messages that it has sent and that are still in flight. There are two
-  // exceptions. With `order: 'set'`, sending a message that is already in flight does nothing. And the effect of a
-  // restart or of a lost reply depends on the process's earlier requests to a server.
+  // A process's steps usually don't depend on the messages that it has sent and that are still in
+  // flight. There are two exceptions. With `order: 'set'`, sending a message that is already in
+  // flight does nothing. And the effect of a restart or of a lost reply depends on the process's
+  // earlier requests to a server.
   const mayRestart = (process: ProcessDeclaration) =>
     faults.crash?.restart === true && canFail(model, 'crash', process);
   const seesSent = (process: ProcessDeclaration, to: string) => {

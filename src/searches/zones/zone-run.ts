@@ -1,7 +1,7 @@
 /**
- * The algorithm of the zone search. Random walks first find out which numbers are counters. Then all zones are explored
- * several times, first coarsely and at last exactly, until each property has a proof or a replayed trace. `adapter.ts`
- * states what the search proves.
+ * The algorithm of the zone search. Random walks first find out which numbers are counters. Then
+ * all zones are explored several times, first coarsely and at last exactly, until each property has
+ * a proof or a replayed trace. `adapter.ts` states what the search proves.
  */
 import type { Pausable } from '../../engine/explore/pausable.ts';
 import { timeReadersAfter } from '../../engine/verdict/timeless-end.ts';
@@ -37,18 +37,22 @@ import {
 import { withoutBudgets } from '../../protocol/budgets.ts';
 
 /**
- * The number and the length of the random walks that come before the systematic exploration of zones. They find most
- * counters and constants, and most data that keeps growing.
+ * The number and the length of the random walks that come before the systematic exploration of
+ * zones. They find most counters and constants, and most data that keeps growing.
  */
 const firstWalks = { walks: 6, steps: 100 };
 
 /**
- * The limits on the random walks that end the zone search if some zone seems to violate or witness a property, but no
- * real run is known. Each walk is one step longer than the one before, so that a short trace is found first.
+ * The limits on the random walks that end the zone search if some zone seems to violate or witness
+ * a property, but no real run is known. Each walk is one step longer than the one before, so that a
+ * short trace is found first.
  */
 const lastWalks = { walks: 200, firstSteps: 4, work: 500_000 };
 
-/** Roughly how many microseconds each operation takes. The search estimates its work from these weights. */
+/**
+ * Roughly how many microseconds each operation takes. The search estimates its work from these
+ * weights.
+ */
 const workOf = {
   copy: 2000,
   step: 200,
@@ -61,49 +65,52 @@ const workOf = {
 };
 
 /**
- * Roughly how many bytes stay cached for each call of a property, for each result of a step of the whole system
- * (`effect`), and for each local step.
+ * Roughly how many bytes stay cached for each call of a property, for each result of a step of the
+ * whole system (`effect`), and for each local step.
  */
 const bytesOf = { property: 150, effect: 2000, step: 1000 };
 
 /**
- * At random, each walk through the zones gives each type of action a weight from this range. The higher the weight, the
- * more often the walk picks that type.
+ * At random, each walk through the zones gives each type of action a weight from this range. The
+ * higher the weight, the more often the walk picks that type.
  */
 const kindWeights = { from: 1, to: 8 };
 
 /**
- * A random walk picks a fault this many times less often than another action, so that the protocol gets far between
- * faults.
+ * A random walk picks a fault this many times less often than another action, so that the protocol
+ * gets far between faults.
  */
 const faultRarity = 40;
 
 /**
- * The search looks for livelocks before it has explored all zones: first after `work` units of work, and then whenever
- * its work has grown by `factor`.
+ * The search looks for livelocks before it has explored all zones: first after `work` units of
+ * work, and then whenever its work has grown by `factor`.
  */
 const earlyLiveness = { work: 1_000_000, factor: 5 };
 /**
- * How many runs with concrete times are tried to confirm a livelock that a cycle of zones suggests. There is a number
- * for each precision of zones, and `few` applies once a livelock is found. Coarse zones get fewer tries, because their
- * cycles are often spurious.
+ * How many runs with concrete times are tried to confirm a livelock that a cycle of zones suggests.
+ * There is a number for each precision of zones, and `few` applies once a livelock is found. Coarse
+ * zones get fewer tries, because their cycles are often spurious.
  */
 const livelockWalks = { few: 4, hull: 6, ordered: 8, extrapolated: 20, exact: 20 };
 
 /**
- * The violations and errors that one exploration of the zones has seen. They may be spurious, because a widened zone
- * contains states that no run reaches.
+ * The violations and errors that one exploration of the zones has seen. They may be spurious,
+ * because a widened zone contains states that no run reaches.
  */
 interface Hints {
   /** For each property, how often a zone has seemed to violate or witness it. */
   readonly counts: Map<string, number>;
-  /** An error that the model's code has thrown in a zone. The steps beyond that error are unexplored. */
+  /**
+   * An error that the model's code has thrown in a zone. The steps beyond that error are
+   * unexplored.
+   */
   gap: Error | undefined;
 }
 
 /**
- * A search over zones. It starts with the coarsest zones, and goes on to finer ones while a property seems violated but
- * no real run confirms that.
+ * A search over zones. It starts with the coarsest zones, and goes on to finer ones while a
+ * property seems violated but no real run confirms that.
  */
 export class ZoneRun {
   readonly steps: SymbolicSteps;
@@ -116,63 +123,76 @@ export class ZoneRun {
   readonly open: Map<string, ZoneProperty>;
   /** The replayed counterexamples and witnesses. */
   readonly traces = new Map<string, Trace>();
-  /** Traces to deadlocks that aren't certain, because a step may become possible at a time that zones haven't tried. */
+  /**
+   * Traces to deadlocks that aren't certain, because a step may become possible at a time that
+   * zones haven't tried.
+   */
   readonly unconfirmed = new Map<string, Trace>();
-  /** The properties for which the search has proved that no counterexample exists, or for `reachable`, no witness. */
+  /**
+   * The properties for which the search has proved that no counterexample exists, or for
+   * `reachable`, no witness.
+   */
   readonly proved = new Set<string>();
   /** The properties that some zone has seemed to violate or witness, with or without a real run. */
   readonly hinted = new Set<string>();
   /**
-   * The graph and the zones of the last complete exploration, which contain all reachable states. Undefined until an
-   * exploration is complete.
+   * The graph and the zones of the last complete exploration, which contain all reachable states.
+   * Undefined until an exploration is complete.
    */
   proof: { readonly graph: ZoneGraph; readonly store: ZoneStore } | undefined;
   /**
-   * The node at which each of the initial random walks has ended. The runs to these nodes are replayed later, because
-   * the tests for mistakes in the spec, such as misspelled names, need concrete data.
+   * The node at which each of the initial random walks has ended. The runs to these nodes are
+   * replayed later, because the tests for mistakes in the spec, such as misspelled names, need
+   * concrete data.
    */
   readonly walkEnds: ZoneNode[] = [];
   /**
-   * The nodes at which a chart has first entered a state, or the code of a property has first taken a branch. Runs to
-   * these nodes are replayed later, to test the spec for mistakes such as misspelled names.
+   * The nodes at which a chart has first entered a state, or the code of a property has first taken
+   * a branch. Runs to these nodes are replayed later, to test the spec for mistakes such as
+   * misspelled names.
    */
   readonly coverageNodes: ZoneNode[] = [];
   /**
-   * The error that rules out any proof, such as code that zones can't follow. The search may still find
-   * counterexamples.
+   * The error that rules out any proof, such as code that zones can't follow. The search may still
+   * find counterexamples.
    */
   obstacle: Error | undefined;
-  /** The liveness properties whose predicates do something that zones can't represent, such as multiplying a time. */
+  /**
+   * The liveness properties whose predicates do something that zones can't represent, such as
+   * multiplying a time.
+   */
   readonly unfollowed = new Map<string, Unsupported>();
   readonly summaries: MessageSummaries;
   readonly #model: Model;
   readonly #onlyLearns: boolean;
   #cells: CellGraph | undefined;
   /**
-   * The predicates of the liveness properties. While the zones are explored, these predicates are only evaluated to
-   * learn the constants with which they compare times and counters.
+   * The predicates of the liveness properties. While the zones are explored, these predicates are
+   * only evaluated to learn the constants with which they compare times and counters.
    */
   readonly #otherPredicates: readonly StatePredicate<View>[];
   readonly #rest: Pausable<void>;
   readonly #random = new Random(1);
   readonly #seenParts = new Set<unknown>();
   /**
-   * The zone graph that belongs to each table of discrete states. The search makes a new graph whenever it starts
-   * again, but still has to replay random walks from the earlier graphs.
+   * The zone graph that belongs to each table of discrete states. The search makes a new graph
+   * whenever it starts again, but still has to replay random walks from the earlier graphs.
    */
   readonly #graphs = new WeakMap<object, ZoneGraph>();
   #hasMetUnfollowedCode = false;
   #fieldsVersion = 0;
   #earlierWork = 0;
   /**
-   * Set while {@link advance} has paused in the middle of finding or replaying a long run. `end` is the total work at
-   * which the interrupted slice ends, and `size` is the number of traces when that slice began.
+   * Set while {@link advance} has paused in the middle of finding or replaying a long run. `end` is
+   * the total work at which the interrupted slice ends, and `size` is the number of traces when
+   * that slice began.
    */
   #slice: { readonly end: number; readonly size: number } | undefined;
 
   /**
    * @param tried - The ways to store zones, the coarsest first.
-   * @param onlyLearns - Whether to decide nothing, and only collect the constants with which the code compares times.
+   * @param onlyLearns - Whether to decide nothing, and only collect the constants with which the
+   *   code compares times.
    */
   constructor(model: Model, tried: readonly Precision[] = precisions, onlyLearns = false) {
     this.#onlyLearns = onlyLearns;
@@ -199,7 +219,10 @@ export class ZoneRun {
     this.#rest = this.#search(tried);
   }
 
-  /** An estimate of the microseconds that the search has taken, computed from counts so that it is deterministic. */
+  /**
+   * An estimate of the microseconds that the search has taken, computed from counts so that it is
+   * deterministic.
+   */
   get work(): number {
     const { instrumenter, terms, count, fields } = this.steps;
     const { calls, decisions } = terms.decider.counts;
@@ -232,7 +255,8 @@ export class ZoneRun {
   }
 
   /**
-   * Continues the search for about `work` microseconds, or until it finds a trace. Returns whether there is more to do.
+   * Continues the search for about `work` microseconds, or until it finds a trace. Returns whether
+   * there is more to do.
    *
    * @throws SpecError for an error in a chart or a property.
    */
@@ -254,8 +278,9 @@ export class ZoneRun {
   }
 
   /**
-   * Whether a predicate is true in some of the zones that together cover all reachable states. Undefined if the search
-   * hasn't covered them all, or if the predicate does something that zones can't represent.
+   * Whether a predicate is true in some of the zones that together cover all reachable states.
+   * Undefined if the search hasn't covered them all, or if the predicate does something that zones
+   * can't represent.
    */
   mayBeTrue(predicate: StatePredicate<View>): boolean | undefined {
     try {
@@ -289,8 +314,8 @@ export class ZoneRun {
   }
 
   /**
-   * Whether zones could represent all that the model's code has done so far with times and counters. It stays true if
-   * the only obstacle is data that keeps growing, or a budget.
+   * Whether zones could represent all that the model's code has done so far with times and
+   * counters. It stays true if the only obstacle is data that keeps growing, or a budget.
    */
   get followsCode(): boolean {
     const isBlocked = this.obstacle !== undefined && !(this.obstacle instanceof UnboundedGrowth);
@@ -299,8 +324,8 @@ export class ZoneRun {
   }
 
   /**
-   * Whether the search has to start again because it now represents states differently, for example because another
-   * field is treated as a counter.
+   * Whether the search has to start again because it now represents states differently, for example
+   * because another field is treated as a counter.
    */
   get #isStale(): boolean {
     return this.#fieldsVersion !== this.steps.fields.version;
@@ -312,7 +337,10 @@ export class ZoneRun {
     return graph;
   }
 
-  /** Discards the graph and the zones. The new, empty ones reflect which fields are now treated as counters. */
+  /**
+   * Discards the graph and the zones. The new, empty ones reflect which fields are now treated as
+   * counters.
+   */
   #restart(): void {
     this.steps.fields.reset();
     this.steps.histories.restart();
@@ -324,8 +352,9 @@ export class ZoneRun {
   }
 
   /**
-   * If an error says that a message has too many copies in flight, makes the search start again, this time with the
-   * older copies merged into summaries. Returns whether the search will start again.
+   * If an error says that a message has too many copies in flight, makes the search start again,
+   * this time with the older copies merged into summaries. Returns whether the search will start
+   * again.
    */
   #startsSummaries(error: Error): boolean {
     if (!(error instanceof TooManyCopies) || !this.summaries.turnOn()) return false;
@@ -343,7 +372,10 @@ export class ZoneRun {
     }
   }
 
-  /** Yields the nodes of a random walk through exact zones. The walk ends early if the search has to start again. */
+  /**
+   * Yields the nodes of a random walk through exact zones. The walk ends early if the search has to
+   * start again.
+   */
   *#walk(stepsMax: number): Generator<ZoneNode, void> {
     const random = this.#random;
     // Each walk favors other kinds of steps, so that it gets far in one direction.
@@ -377,9 +409,10 @@ export class ZoneRun {
   }
 
   /**
-   * Takes random walks to confirm the violations and witnesses that zones have shown without a real run. The systematic
-   * search keeps only one path to each zone, and zones ignore where a second begins and how fast a clock drifts. So the
-   * kept path may be impossible with concrete times, although a longer path is possible.
+   * Takes random walks to confirm the violations and witnesses that zones have shown without a real
+   * run. The systematic search keeps only one path to each zone, and zones ignore where a second
+   * begins and how fast a clock drifts. So the kept path may be impossible with concrete times,
+   * although a longer path is possible.
    */
   *#takeLastWalks(): Pausable<void> {
     const isInDoubt = ([name, one]: [string, ZoneProperty]) =>
@@ -400,10 +433,10 @@ export class ZoneRun {
   }
 
   /**
-   * Handles an operation that zones can't represent, such as `version % 2`, once a real run reaches it. If the
-   * operation uses a counter, the search may start again and treat that counter as an ordinary number. Otherwise there
-   * can be no proof. The search then only goes on in a timed model, where it may still find bugs that other searches
-   * miss.
+   * Handles an operation that zones can't represent, such as `version % 2`, once a real run reaches
+   * it. If the operation uses a counter, the search may start again and treat that counter as an
+   * ordinary number. Otherwise there can be no proof. The search then only goes on in a timed
+   * model, where it may still find bugs that other searches miss.
    */
   #meetOnRun(error: Error): void {
     if (!(error instanceof Unsupported)) return;
@@ -433,8 +466,8 @@ export class ZoneRun {
   }
 
   /**
-   * Explores all zones, widened as far as `precision` says. Returns true if exploring finer zones couldn't decide any
-   * more properties.
+   * Explores all zones, widened as far as `precision` says. Returns true if exploring finer zones
+   * couldn't decide any more properties.
    */
   *#pass(precision: Precision): Pausable<boolean> {
     this.#earlierWork += this.store.work;
@@ -471,7 +504,10 @@ export class ZoneRun {
     return ![...this.open].some(isSuspect);
   }
 
-  /** Looks for livelocks in the zones so far. Returns the liveness properties that these zones prove. */
+  /**
+   * Looks for livelocks in the zones so far. Returns the liveness properties that these zones
+   * prove.
+   */
   *#checkLiveness(walksMax: number): Pausable<readonly string[]> {
     const kept: string[] = [];
     for (const [name, property] of this.#onlyLearns ? [] : this.open) {
@@ -495,8 +531,9 @@ export class ZoneRun {
     const cells = new CellGraph(this, terms);
     this.#cells = cells;
     const vertices = yield* productOfCells(cells, terms.violations);
-    // The search doesn't go on after a step that exceeds a budget. So a run that has already violated the property may
-    // end there without reaching any cycle, and has to be looked for separately.
+    // The search doesn't go on after a step that exceeds a budget. So a run that has already
+    // violated the property may end there without reaching any cycle, and has to be looked for
+    // separately.
     const beyond = this.graph.effectsOverBudget;
     const lost = beyond.length > 0 ? violatedAmong(vertices, terms.violations) : [];
     for (const { cell } of lost.slice(0, walksMax)) yield* this.#replay(name, cell.node, cell);
@@ -505,8 +542,9 @@ export class ZoneRun {
     this.goals.requireSummariesUnseen();
     const isDemanded = (one: ZoneEffect) =>
       (one.action as Action).kind === 'timeout' || cells.classesOf(one).length > 0;
-    // No cycle violates the property, but a budget has cut off a step that fairness demands. So the property may only
-    // seem to hold because no fair run stays within the budgets. Leave it to a search in ticks.
+    // No cycle violates the property, but a budget has cut off a step that fairness demands. So the
+    // property may only seem to hold because no fair run stays within the budgets. Leave it to a
+    // search in ticks.
     if (components.length === 0 && beyond.some(isDemanded))
       throw new CutByBudget('a budget ends runs that fairness would continue');
     const mayHideCycle = components.length === 0 && beyond.length > 0;
@@ -526,8 +564,8 @@ export class ZoneRun {
   }
 
   /**
-   * Finds runs with concrete times into `goal`, the part of a zone that seems to violate or witness a property. The
-   * first run that a replay confirms becomes the property's trace.
+   * Finds runs with concrete times into `goal`, the part of a zone that seems to violate or witness
+   * a property. The first run that a replay confirms becomes the property's trace.
    */
   *#replay(name: string, node: ZoneNode, goal: Omit<ZoneGoal, 'error'>): Pausable<void> {
     for (const run of yield* this.runs.findInSlices(node, goal))
@@ -543,8 +581,9 @@ export class ZoneRun {
   }
 
   /**
-   * Whether a trace to a deadlock is uncertain, because a step may become possible at a later time. That is so if code
-   * reads the time in the trace's last state, and the model has code that zones couldn't analyze.
+   * Whether a trace to a deadlock is uncertain, because a step may become possible at a later time.
+   * That is so if code reads the time in the trace's last state, and the model has code that zones
+   * couldn't analyze.
    */
   #restsOnSamples(name: string, trace: Trace): boolean {
     const property = this.open.get(name);
@@ -595,8 +634,9 @@ export class ZoneRun {
   }
 
   /**
-   * Checks the undecided safety properties at a node of the zone graph, and tries to replay each violation or witness
-   * with concrete times. Returns the parts of the node's zone in which a property throws an error.
+   * Checks the undecided safety properties at a node of the zone graph, and tries to replay each
+   * violation or witness with concrete times. Returns the parts of the node's zone in which a
+   * property throws an error.
    */
   *#checkSafety(
     node: ZoneNode,
@@ -644,8 +684,8 @@ export class ZoneRun {
   }
 
   /**
-   * Looks for a real run into a part of a zone that seems to violate or witness a property. That is costly, so it is
-   * only tried for the 1st, 2nd, 4th, 8th … such part of each property.
+   * Looks for a real run into a part of a zone that seems to violate or witness a property. That is
+   * costly, so it is only tried for the 1st, 2nd, 4th, 8th … such part of each property.
    */
   *#confirm(name: string, node: ZoneNode, goal: ZoneGoal, { counts }: Hints): Pausable<void> {
     if (this.#onlyLearns) return;
@@ -657,8 +697,8 @@ export class ZoneRun {
   }
 
   /**
-   * Handles an error that a step or a property has thrown in a zone. A widened zone contains states that no run
-   * reaches, so the error only counts if a real run leads to it.
+   * Handles an error that a step or a property has thrown in a zone. A widened zone contains states
+   * that no run reaches, so the error only counts if a real run leads to it.
    */
   *#meetInZone(node: ZoneNode, goal: ZoneGoal, hints: Hints): Pausable<void> {
     const error = goal.error!;
@@ -693,5 +733,8 @@ function workOfGraph({ effects, edgeCount }: ZoneGraph): number {
   return effects.length * workOf.effect + edgeCount * workOf.edge;
 }
 
-/** The search has followed all code within the budgets, but they keep it from deciding a liveness property. */
+/**
+ * The search has followed all code within the budgets, but they keep it from deciding a liveness
+ * property.
+ */
 class CutByBudget extends Unsupported {}

@@ -1,7 +1,8 @@
 /**
  * Stores the zones that a search has reached, and widens or merges them so that the search ends.
  *
- * Source: Daws & Tripakis, "Model checking of real-time reachability properties using abstractions", 1998.
+ * Source: Daws & Tripakis, "Model checking of real-time reachability properties using
+ * abstractions", 1998.
  */
 import { IntList } from '../../engine/explore/int-list.ts';
 import type { ZoneVariable } from './cases.ts';
@@ -20,36 +21,47 @@ import {
 } from './zone.ts';
 
 /**
- * The ways to store zones, the coarsest first. All but the last also contain states that no run reaches.
+ * The ways to store zones, the coarsest first. All but the last also contain states that no run
+ * reaches.
  *
- * - `hull`: one convex hull for each discrete state. A bound that keeps growing is widened to the next constant of the
- *   code.
+ * - `hull`: one convex hull for each discrete state. A bound that keeps growing is widened to the
+ *   next constant of the code.
  * - `ordered`: like `hull`, with a separate zone for each order of related times and counters.
  * - `extrapolated`: every zone, without the bounds beyond the largest constant.
  * - `exact`: every zone as it is.
  */
 export const precisions = ['hull', 'ordered', 'extrapolated', 'exact'] as const;
 
-/** How coarsely the search stores zones while it explores them, from `hull` to `exact`: see {@link precisions}. */
+/**
+ * How coarsely the search stores zones while it explores them, from `hull` to `exact`: see
+ * {@link precisions}.
+ */
 export type Precision = (typeof precisions)[number];
 
-/** A node of the zone graph: a discrete state with a zone, and the step by which the search has reached it. */
+/**
+ * A node of the zone graph: a discrete state with a zone, and the step by which the search has
+ * reached it.
+ */
 export interface ZoneNode {
   readonly discrete: DiscreteState;
   readonly zone: Zone;
   /**
-   * The node of the zone graph from which the search has reached this one. Undefined for the node at which it starts.
+   * The node of the zone graph from which the search has reached this one. Undefined for the node
+   * at which it starts.
    */
   readonly parent: ZoneNode | undefined;
   /** The index of the edge that leads here, among the edges of `parent`. */
   readonly via: number;
-  /** The earlier nodes of the zone graph that this node has replaced, because its zone includes theirs. */
+  /**
+   * The earlier nodes of the zone graph that this node has replaced, because its zone includes
+   * theirs.
+   */
   readonly merged: readonly ZoneNode[];
 }
 
 /**
- * A node of the zone graph whose data lies in the typed arrays of a `ZoneStore`. There can be millions of nodes, so
- * these objects are made on demand.
+ * A node of the zone graph whose data lies in the typed arrays of a `ZoneStore`. There can be
+ * millions of nodes, so these objects are made on demand.
  */
 export class StoredNode implements ZoneNode {
   readonly index: number;
@@ -88,10 +100,10 @@ export class StoredNode implements ZoneNode {
 }
 
 /**
- * The columns of the row of integers that stores a node of the zone graph. `older` is the index of the next older node
- * with the same discrete state, or 0 at the end of that list. When a node with a larger zone replaces a node, the
- * replaced node moves to the list that starts at the new node's `merged`, and its `older` is stored with all bits
- * inverted.
+ * The columns of the row of integers that stores a node of the zone graph. `older` is the index of
+ * the next older node with the same discrete state, or 0 at the end of that list. When a node with
+ * a larger zone replaces a node, the replaced node moves to the list that starts at the new node's
+ * `merged`, and its `older` is stored with all bits inverted.
  */
 const Column = {
   discrete: 0,
@@ -105,72 +117,87 @@ const Column = {
   count: 8,
 } as const;
 /**
- * The nodes of the zone graph are stored in blocks of `2 ** blockBits` nodes, so that the store grows without copying.
+ * The nodes of the zone graph are stored in blocks of `2 ** blockBits` nodes, so that the store
+ * grows without copying.
  */
 const blockBits = 12;
 
 /**
- * Delays the widening of a growing bound between times, because the bound may still settle at a sum of delays. Each
- * time the bound grows, its score rises by `timeout` if the step is a timeout, and otherwise by `other`. At the score
- * `max`, the bound jumps to the next constant that the model's code uses, such as the length of a lease.
+ * Delays the widening of a growing bound between times, because the bound may still settle at a sum
+ * of delays. Each time the bound grows, its score rises by `timeout` if the step is a timeout, and
+ * otherwise by `other`. At the score `max`, the bound jumps to the next constant that the model's
+ * code uses, such as the length of a lease.
  */
 const wideningDelay = { timeout: 8, other: 1, max: 32 };
 
-/** `isConverging` only draws conclusions once the queue has reached this length. A shorter queue varies too much. */
+/**
+ * `isConverging` only draws conclusions once the queue has reached this length. A shorter queue
+ * varies too much.
+ */
 const convergingFrontierMin = 100;
 
 /**
- * The search seems to near its end if the queue has shrunk below `frontierShare` of its peak, and the number of queued
- * zones has grown by less than the factor `growthMax` since that peak.
+ * The search seems to near its end if the queue has shrunk below `frontierShare` of its peak, and
+ * the number of queued zones has grown by less than the factor `growthMax` since that peak.
  */
 const convergence = { frontierShare: 0.9, growthMax: 4 };
 
 /**
- * Roughly how many microseconds it takes to test whether one zone includes another, to look a zone up, and to store a
- * new zone.
+ * Roughly how many microseconds it takes to test whether one zone includes another, to look a zone
+ * up, and to store a new zone.
  */
 const workOf = { inclusionTest: 1 / 25, offer: 0.3, newZone: 1 };
 
 /**
- * Roughly how many entries of a zone's matrix are handled in a microsecond, when a zone is looked up, stored or merged.
+ * Roughly how many entries of a zone's matrix are handled in a microsecond, when a zone is looked
+ * up, stored or merged.
  */
 const boundsPerWork = { offer: 80, newZone: 30, merge: 200 };
 
 /** Roughly how many bytes a zone takes, and how many more for each of its bounds. */
 const bytesOf = { zone: 100, bound: 8 };
 
-/** Stores the zones that a search has reached, widened as far as its `Precision` says, and queues the new ones. */
+/**
+ * Stores the zones that a search has reached, widened as far as its `Precision` says, and queues
+ * the new ones.
+ */
 export class ZoneStore {
   /** The number of stored zones, without those that a larger zone has replaced. */
   count = 0;
-  /** How many zones were passed to {@link add}, including those that a stored zone included already. */
+  /**
+   * How many zones were passed to {@link add}, including those that a stored zone included already.
+   */
   offered = 0;
   /** An estimate of the microseconds spent on storing and comparing zones. */
   work = 0;
   #zoneBytes = 0;
-  /** The artificial node of the zone graph at which the search starts. Its edges lead to the initial states. */
+  /**
+   * The artificial node of the zone graph at which the search starts. Its edges lead to the initial
+   * states.
+   */
   readonly root: StoredNode;
   readonly #precision: Precision;
   readonly #steps: SymbolicSteps;
   readonly #graph: ZoneGraph;
   /**
-   * The nodes of the zone graph as rows of integers, in the order in which they were queued. `Column` describes a row.
+   * The nodes of the zone graph as rows of integers, in the order in which they were queued.
+   * `Column` describes a row.
    */
   readonly #blocks: Int32Array[] = [];
   #queued = 0;
   /** For the id of each discrete state, the index of its newest node, or 0 if it has none. */
   readonly #newest = new IntList();
   /**
-   * Each distinct zone, stored once, because many discrete states have equal zones. `#zoneNumbers` finds the index by a
-   * hash.
+   * Each distinct zone, stored once, because many discrete states have equal zones. `#zoneNumbers`
+   * finds the index by a hash.
    */
   readonly #zones: Zone[] = [];
   readonly #zoneNumbers = new Map<number, number>();
   readonly #groups = new Map<string, number>();
   /**
-   * Each bound of a zone has a score that rises when the bound grows, and that says when to widen it: see
-   * `wideningDelay`. This stores each distinct list of scores once. A list alternates between the index of a bound and
-   * its score.
+   * Each bound of a zone has a score that rises when the bound grows, and that says when to widen
+   * it: see `wideningDelay`. This stores each distinct list of scores once. A list alternates
+   * between the index of a bound and its score.
    */
   readonly #raises = new IdLists();
   #lastRaises = this.#raises.numberOf([]);
@@ -180,8 +207,9 @@ export class ZoneStore {
   #peak = { frontier: 0, queued: 0 };
   #scales: { readonly key: number; readonly time: Scale; readonly counter: Scale } | undefined;
   /**
-   * To keep their number finite, zones drop the bounds beyond a limit that follows from the constants in the code. For
-   * times and for counters, this is the lowest limit that was in force when a bound was dropped.
+   * To keep their number finite, zones drop the bounds beyond a limit that follows from the
+   * constants in the code. For times and for counters, this is the lowest limit that was in force
+   * when a bound was dropped.
    */
   readonly #extrapolatedAt = { time: Infinity, counter: Infinity };
 
@@ -192,7 +220,9 @@ export class ZoneStore {
     this.root = this.nodeAt(this.#append(steps.waits.start));
   }
 
-  /** The stored nodes of the zone graph, without those that a node with a larger zone has replaced. */
+  /**
+   * The stored nodes of the zone graph, without those that a node with a larger zone has replaced.
+   */
   get nodes(): Iterable<ZoneNode> {
     return this.#nodes();
   }
@@ -236,7 +266,10 @@ export class ZoneStore {
     return this.#queued - this.#head;
   }
 
-  /** Whether the search seems to near its end: the queue is shorter than at its longest, and that peak is recent. */
+  /**
+   * Whether the search seems to near its end: the queue is shorter than at its longest, and that
+   * peak is recent.
+   */
   get isConverging(): boolean {
     const { frontier, queued } = this.#peak;
     return (
@@ -247,8 +280,8 @@ export class ZoneStore {
   }
 
   /**
-   * Whether the zones must be explored again. The search drops a zone's bounds beyond the largest constant in the code,
-   * and it has found a larger constant since it dropped some.
+   * Whether the zones must be explored again. The search drops a zone's bounds beyond the largest
+   * constant in the code, and it has found a larger constant since it dropped some.
    */
   get isOutdated(): boolean {
     const { time, counter } = this.#currentScales();
@@ -256,8 +289,8 @@ export class ZoneStore {
   }
 
   /**
-   * Takes the next node of the zone graph from the queue of nodes to expand. It skips those that a node with a larger
-   * zone has replaced. Undefined if the queue is empty.
+   * Takes the next node of the zone graph from the queue of nodes to expand. It skips those that a
+   * node with a larger zone has replaced. Undefined if the queue is empty.
    */
   next(): StoredNode | undefined {
     while (this.frontier > 0 && this.read(this.#head, Column.older) < 0) this.#head += 1;
@@ -267,8 +300,8 @@ export class ZoneStore {
   }
 
   /**
-   * Finds a node of the zone graph that has this discrete state, and whose zone includes `zone`. Repeated calls return
-   * the same object for the same node.
+   * Finds a node of the zone graph that has this discrete state, and whose zone includes `zone`.
+   * Repeated calls return the same object for the same node.
    */
   nodeAround(discrete: DiscreteState, zone: Zone): ZoneNode | undefined {
     const index = this.#indexAround(discrete, zone);
@@ -289,8 +322,8 @@ export class ZoneStore {
   }
 
   /**
-   * Stores the zone that an edge has reached, and returns the index of its new node. Undefined if a stored zone
-   * includes it.
+   * Stores the zone that an edge has reached, and returns the index of its new node. Undefined if a
+   * stored zone includes it.
    */
   add(reached: Zone, edge: ZoneEdge, parent: StoredNode, via: number): number | undefined {
     const discrete = edge.target;
@@ -334,8 +367,8 @@ export class ZoneStore {
   }
 
   /**
-   * Adds a node to the zone graph and to the queue of nodes to expand, and returns the node's index. Only its zone is
-   * set: the caller fills in the rest.
+   * Adds a node to the zone graph and to the queue of nodes to expand, and returns the node's
+   * index. Only its zone is set: the caller fills in the rest.
    */
   #append(zone: Zone): number {
     let hash = 0;
@@ -355,8 +388,9 @@ export class ZoneStore {
   }
 
   /**
-   * A key that is equal for the zones which may be merged into their convex hull. Such zones agree on which deadlines
-   * have passed. With the precision `ordered`, they also agree on the order of variables that the code may compare.
+   * A key that is equal for the zones which may be merged into their convex hull. Such zones agree
+   * on which deadlines have passed. With the precision `ordered`, they also agree on the order of
+   * variables that the code may compare.
    */
   #groupOf(discrete: DiscreteState, zone: Zone): string {
     const n = dimensionOf(zone);
@@ -395,8 +429,9 @@ export class ZoneStore {
   }
 
   /**
-   * The convex hull of the stored zone at `index` and a new zone, with the bounds that keep growing widened. Each bound
-   * has a score for how often it has grown, and the new scores are left in `#lastRaises`.
+   * The convex hull of the stored zone at `index` and a new zone, with the bounds that keep growing
+   * widened. Each bound has a score for how often it has grown, and the new scores are left in
+   * `#lastRaises`.
    */
   #widened(
     index: number,
@@ -440,8 +475,9 @@ export class ZoneStore {
     const times = [0, ...time, ...durations].flatMap((ms) => errors.map((error) => ms + error));
     this.#scales = {
       key,
-      // The second argument is the largest difference between two times that the code is expected to test: twice its
-      // longest duration, plus two round trips of a message. Zones relax or drop the bounds beyond it.
+      // The second argument is the largest difference between two times that the code is expected
+      // to test: twice its longest duration, plus two round trips of a message. Zones relax or drop
+      // the bounds beyond it.
       time: scaleOf(times, 2 * Math.max(...times) + 4 * delayMax + 1),
       counter: scaleOf([0, 1, ...counter], Math.max(1, ...counter) + 1),
     };
@@ -450,11 +486,14 @@ export class ZoneStore {
 }
 
 /**
- * The constants of the code, for either times or counters. A growing bound of a zone is widened to the next of
- * `constants`, and a bound beyond `limit` is relaxed or dropped.
+ * The constants of the code, for either times or counters. A growing bound of a zone is widened to
+ * the next of `constants`, and a bound beyond `limit` is relaxed or dropped.
  */
 interface Scale {
-  /** The values to which a growing bound of a zone may be raised when the zone is widened, in ascending order. */
+  /**
+   * The values to which a growing bound of a zone may be raised when the zone is widened, in
+   * ascending order.
+   */
   readonly constants: readonly number[];
   readonly limit: number;
 }

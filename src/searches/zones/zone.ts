@@ -1,23 +1,27 @@
 /**
- * Zones as difference bound matrices over whole numbers. Each function returns a closed matrix (one in which every
- * bound is as tight as the other bounds imply), and leaves its arguments unchanged.
+ * Zones as difference bound matrices over whole numbers. Each function returns a closed matrix (one
+ * in which every bound is as tight as the other bounds imply), and leaves its arguments unchanged.
  *
  * Source: Bengtsson & Yi, "Timed automata: semantics, algorithms and tools", 2004, section 4.
  */
 
 /**
- * A set of values for the times and counters of a state, given by bounds on their differences. For n variables, the
- * entry `i * n + j` is the most that `x[i] - x[j]` can be. A *point* of a zone has one value for each variable.
+ * A set of values for the times and counters of a state, given by bounds on their differences. For
+ * n variables, the entry `i * n + j` is the most that `x[i] - x[j]` can be. A *point* of a zone has
+ * one value for each variable.
  */
 export type Zone = readonly number[];
 
 /**
- * The index of the variable for the current time. The variable 0 is the constant zero. Counters are measured from zero,
- * and times from now.
+ * The index of the variable for the current time. The variable 0 is the constant zero. Counters are
+ * measured from zero, and times from now.
  */
 export const nowIndex = 1;
 
-/** How a step changes the variables: the new variable `i` is the old variable `sources[i]` plus `offsets[i]`. */
+/**
+ * How a step changes the variables: the new variable `i` is the old variable `sources[i]` plus
+ * `offsets[i]`.
+ */
 export interface Update {
   readonly sources: readonly number[];
   readonly offsets: readonly number[];
@@ -51,7 +55,10 @@ export function constrained(
   return part;
 }
 
-/** The intersection of two zones. Undefined if it is empty. The bounds of `other` needn't be as tight as possible. */
+/**
+ * The intersection of two zones. Undefined if it is empty. The bounds of `other` needn't be as
+ * tight as possible.
+ */
 export function intersection(one: Zone, other: Zone): Zone | undefined {
   const n = dimensionOf(one);
   let part: Zone | undefined = one;
@@ -104,14 +111,14 @@ export function closeBounds(bounds: number[]): Zone {
 }
 
 /**
- * For each number of variables, a matrix without bounds. Copying one is the fastest way to get an array in which V8
- * stores raw doubles and reserves no spare room.
+ * For each number of variables, a matrix without bounds. Copying one is the fastest way to get an
+ * array in which V8 stores raw doubles and reserves no spare room.
  */
 const blanks: Zone[] = [];
 
 /**
- * A new matrix for `size` variables, with Infinity in each entry. All zones stem from such a matrix, so V8 stores them
- * alike.
+ * A new matrix for `size` variables, with Infinity in each entry. All zones stem from such a
+ * matrix, so V8 stores them alike.
  */
 export function blankMatrix(size: number): number[] {
   if (blanks[size] === undefined) {
@@ -136,7 +143,10 @@ export function afterUpdate(zone: Zone, { sources, offsets }: Update): Zone {
   return next;
 }
 
-/** The preimage of `target`: the points of `zone` that an update takes into `target`. Undefined if there are none. */
+/**
+ * The preimage of `target`: the points of `zone` that an update takes into `target`. Undefined if
+ * there are none.
+ */
 export function beforeUpdate(
   zone: Zone,
   { sources, offsets }: Update,
@@ -173,13 +183,16 @@ export function unbounded(zone: Zone, indices: readonly number[], side: 'above' 
   return next;
 }
 
-/** Subtracts `other` from `zone`, and returns the rest as disjoint zones. Cost: O(n⁴) for each resulting zone. */
+/**
+ * Subtracts `other` from `zone`, and returns the rest as disjoint zones. Cost: O(n⁴) for each
+ * resulting zone.
+ */
 export function zoneWithout(zone: Zone, other: Zone): readonly Zone[] {
   if (includesZone(other, zone)) return [];
   if (intersection(zone, other) === undefined) return [zone];
   const n = dimensionOf(zone);
-  // Split `zone` along one bound of `other` at a time. Start with the bound that leaves the fewest other bounds to
-  // split along, because that gives the fewest parts.
+  // Split `zone` along one bound of `other` at a time. Start with the bound that leaves the fewest
+  // other bounds to split along, because that gives the fewest parts.
   const [first] = other
     .flatMap((most, at) => {
       if (most >= zone[at]!) return [];
@@ -199,8 +212,8 @@ function tighterCount(one: Zone, other: Zone): number {
 }
 
 /**
- * The lowest and the highest value that a zone allows for the variable at `index`, given the other variables that have
- * an entry in `values`.
+ * The lowest and the highest value that a zone allows for the variable at `index`, given the other
+ * variables that have an entry in `values`.
  */
 export function rangeIn(
   zone: Zone,
@@ -219,8 +232,8 @@ export function rangeIn(
 }
 
 /**
- * Picks a value for each variable, so that together they lie in a zone. Each variable in turn gets the allowed value
- * that is nearest to its entry in `wishes`.
+ * Picks a value for each variable, so that together they lie in a zone. Each variable in turn gets
+ * the allowed value that is nearest to its entry in `wishes`.
  */
 export function pointNear(zone: Zone, wishes: readonly number[]): readonly number[] {
   const point: number[] = [];

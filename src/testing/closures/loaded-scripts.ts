@@ -19,16 +19,25 @@ import { packageFolder } from '../../base/package-files.ts';
 import type { Model } from '../../protocol/model.ts';
 
 /**
- * What the inspector reveals about a model's loaded scripts. Used in tests, where the modules can't be reloaded for
- * comparison.
+ * What the inspector reveals about a model's loaded scripts. Used in tests, where the modules can't
+ * be reloaded for comparison.
  */
 export interface LoadedScripts {
-  /** The closure and module variables that the model's functions can reach, as they were before the search. */
+  /**
+   * The closure and module variables that the model's functions can reach, as they were before the
+   * search.
+   */
   readonly before: OuterState;
   readonly isUsers: IsUsers;
-  /** Whether a write to frozen data may go unnoticed: it throws nothing inside `try` or outside strict mode. */
+  /**
+   * Whether a write to frozen data may go unnoticed: it throws nothing inside `try` or outside
+   * strict mode.
+   */
   readonly mayHideWrites: boolean;
-  /** The variables and files whose effect on the search can't be ruled out without reloading the modules. */
+  /**
+   * The variables and files whose effect on the search can't be ruled out without reloading the
+   * modules.
+   */
   readonly blindSpots: (after: OuterState) => Omit<VariableFindings, 'assumed'>;
 }
 
@@ -56,14 +65,14 @@ export function readLoadedScripts(model: Model): LoadedScripts | undefined {
 type ScriptOf = (code: object) => LoadedScript | undefined;
 
 /**
- * The most functions to inspect for one import from a package. Each function costs an inspector session, and a package
- * can have thousands.
+ * The most functions to inspect for one import from a package. Each function costs an inspector
+ * session, and a package can have thousands.
  */
 const packageFunctionsMax = 40;
 
 /**
- * Records the closure variables of the package functions that a model uses. Many packages have harmless caches, so a
- * write to such a variable doesn't make the verdict conditional.
+ * Records the closure variables of the package functions that a model uses. Many packages have
+ * harmless caches, so a write to such a variable doesn't make the verdict conditional.
  * @returns A function that lists the names of the package functions that may be stateful.
  */
 function watchPackages({ functions }: OuterState, scriptOf: ScriptOf): () => readonly string[] {
@@ -96,8 +105,8 @@ function watchPackages({ functions }: OuterState, scriptOf: ScriptOf): () => rea
 }
 
 /**
- * The names of the user's files that may read a clock or a random number while they load. Checks the given scripts and,
- * transitively, the files that they seem to import.
+ * The names of the user's files that may read a clock or a random number while they load. Checks
+ * the given scripts and, transitively, the files that they seem to import.
  */
 function unsteadyFilesAmong(scripts: readonly (LoadedScript | undefined)[]): readonly string[] {
   const reached = new Set(scripts.filter(isUsersScript));
@@ -121,8 +130,8 @@ function isUsersScript(script: LoadedScript | undefined): script is LoadedScript
 }
 
 /**
- * Whether a script is part of Faultline, which isn't in `node_modules` if it is linked. Faultline's examples count as
- * the user's code.
+ * Whether a script is part of Faultline, which isn't in `node_modules` if it is linked. Faultline's
+ * examples count as the user's code.
  */
 function isOwnScript(script: LoadedScript | undefined): boolean {
   if (script?.path.startsWith(join(packageFolder, 'specs', 'examples') + sep)) return false;
@@ -131,8 +140,8 @@ function isOwnScript(script: LoadedScript | undefined): boolean {
 }
 
 /**
- * The names of the variables that hold a built-in clock or random function, such as `Date.now`. Only the command line
- * can replace such a function before a module saves it.
+ * The names of the variables that hold a built-in clock or random function, such as `Date.now`.
+ * Only the command line can replace such a function before a module saves it.
  */
 function clocksIn({ functions }: OuterState, scriptOf: ScriptOf): readonly string[] {
   return [...functions].flatMap(([code, name]) => {

@@ -24,16 +24,22 @@ export interface OuterState {
   readonly values: ReadonlyMap<string, readonly string[]>;
   /** The variables that the code of a function assigns to or changes. */
   readonly written: ReadonlySet<string>;
-  /** The variables with an object that hides its data, such as a generator or an instance from a package. */
+  /**
+   * The variables with an object that hides its data, such as a generator or an instance from a
+   * package.
+   */
   readonly opaque: ReadonlySet<string>;
   /**
-   * The functions of the model and the helpers that they can reach. Each maps to the name of the variable that holds
-   * it, if any.
+   * The functions of the model and the helpers that they can reach. Each maps to the name of the
+   * variable that holds it, if any.
    */
   readonly functions: ReadonlyMap<object, string | undefined>;
 }
 
-/** Whether a function or class is the user's own code. The variables of functions from packages aren't inspected. */
+/**
+ * Whether a function or class is the user's own code. The variables of functions from packages
+ * aren't inspected.
+ */
 export type IsUsers = (code: object) => boolean;
 
 /**
@@ -72,8 +78,8 @@ export function readStateAround(
 export type OuterValues = Pick<OuterState, 'values' | 'written'>;
 
 /**
- * Reads the data in all variables of a module that its functions use, and in all properties of `globalThis`. It follows no
- * function, so it also sees what only hidden code changes.
+ * Reads the data in all variables of a module that its functions use, and in all properties of
+ * `globalThis`. It follows no function, so it also sees what only hidden code changes.
  *
  * @param scope - Any function that the module defines at its top level.
  *
@@ -100,8 +106,8 @@ export function writtenBetween(before: OuterValues, after: OuterValues): readonl
 }
 
 /**
- * Resets the properties of `globalThis` to saved values, so that a reloaded spec starts with the same globals as the
- * first load.
+ * Resets the properties of `globalThis` to saved values, so that a reloaded spec starts with the
+ * same globals as the first load.
  */
 export function restoreGlobals(values: Readonly<Record<string, unknown>>): void {
   const globals = globalThis as Record<string, unknown>;
@@ -131,8 +137,8 @@ class OuterReader implements OuterState {
   readonly #isUsers: IsUsers | undefined;
   readonly #objectsMax: number;
   /**
-   * An id for each object that has been read: the variable through which it was first reached, and a number, as in
-   * `#cache 2`.
+   * An id for each object that has been read: the variable through which it was first reached, and
+   * a number, as in `#cache 2`.
    */
   readonly #seen = new Map<object, string>();
   readonly #counts = new Map<string, number>();
@@ -211,7 +217,10 @@ class OuterReader implements OuterState {
     return classes && [...classes, ...fieldsOf(value), ...privateFields(value)];
   }
 
-  /** The classes of an instance, whose code includes its methods. Undefined unless all are the user's. */
+  /**
+   * The classes of an instance, whose code includes its methods. Undefined unless all are the
+   * user's.
+   */
   #classesOf(instance: object): readonly object[] | undefined {
     const prototype = Object.getPrototypeOf(instance) as object | null;
     if (prototype === null || prototype === Object.prototype) return [];
@@ -224,15 +233,16 @@ class OuterReader implements OuterState {
 }
 
 /**
- * Whether a variable is the getter of Istanbul's coverage counters, and a function only uses it to increment them. A
- * name proves nothing, because the user can choose the same one. So the counters must be in the global table from which
- * coverage is reported.
+ * Whether a variable is the getter of Istanbul's coverage counters, and a function only uses it to
+ * increment them. A name proves nothing, because the user can choose the same one. So the counters
+ * must be in the global table from which coverage is reported.
  */
 function isCoverageCounter(code: object, name: string, value: unknown): boolean {
   if (typeof value !== 'function' || !onlyCountsIn(code, name)) return false;
   const getter = parseFunction(value);
   const result = getter?.results[0];
-  // Istanbul's getter is `function () { return actualCoverage; }`, which has four syntax nodes and no side effects.
+  // Istanbul's getter is `function () { return actualCoverage; }`, which has four syntax nodes and
+  // no side effects.
   if (getter?.nodes.length !== 4 || result?.type !== 'Identifier') return false;
   const counters = closureVariable(value, result.name);
   return coverageTables.some((table) =>
@@ -250,7 +260,8 @@ function isTagged(value: object): boolean {
 }
 
 /**
- * Whether a value is a module namespace. Test runners and compilers turn an imported name into a member of a namespace.
+ * Whether a value is a module namespace. Test runners and compilers turn an imported name into a
+ * member of a namespace.
  */
 function isNamespace(value: unknown): boolean {
   if (typeof value !== 'object' || value === null || types.isProxy(value)) return false;
@@ -263,7 +274,8 @@ function fieldsOf(value: object): readonly unknown[] {
 }
 
 /**
- * The value of a field. For a getter, returns the getter function itself, because calling it could have side effects.
+ * The value of a field. For a getter, returns the getter function itself, because calling it could
+ * have side effects.
  */
 function fieldOf(object: object, key: string): unknown {
   const field: { readonly get?: object; readonly value?: unknown } =
@@ -272,8 +284,8 @@ function fieldOf(object: object, key: string): unknown {
 }
 
 /**
- * The members that a function reads from a module or record, such as `b` for `a.b`. Undefined if the function may use
- * other members, too.
+ * The members that a function reads from a module or record, such as `b` for `a.b`. Undefined if
+ * the function may use other members, too.
  */
 function membersUsed(code: object, name: string, value: unknown): readonly string[] | undefined {
   const isModule = value === globalThis || isNamespace(value);

@@ -14,7 +14,10 @@ function requireNoModuleState(copy: () => Protocol): Promise<void> {
 
 type Decide = (me: string, choice: string) => string;
 
-/** A protocol whose nodes store the result of a function of their module. Each call creates a fresh copy. */
+/**
+ * A protocol whose nodes store the result of a function of their module. Each call creates a fresh
+ * copy.
+ */
 function copyWith(moduleOf: () => Decide): () => Protocol {
   return () => {
     const decide = moduleOf();
@@ -306,7 +309,10 @@ describe('a variable that nodes share', () => {
 });
 
 describe('a lock that two processes share outside their charts', () => {
-  /** The first process calls `write` with each count up to `last`. The second one enters a state if it `isHeld`. */
+  /**
+   * The first process calls `write` with each count up to `last`. The second one enters a state if
+   * it `isHeld`.
+   */
   const sharing =
     (last: number, lockOf: () => { write(count: number): void; isHeld(): boolean }) => () => {
       const lock = lockOf();

@@ -41,12 +41,15 @@ import {
   type OuterValues,
 } from './outer-state.ts';
 
-/** The maximum number of states to explore after a check, to find the step that depends on a variable. */
+/**
+ * The maximum number of states to explore after a check, to find the step that depends on a
+ * variable.
+ */
 const statesMax = 100_000;
 
 /**
- * The number of states to explore before a check. It covers a small model completely. A single machine has no processes
- * that could share a variable, and its check should take a few seconds.
+ * The number of states to explore before a check. It covers a small model completely. A single
+ * machine has no processes that could share a variable, and its check should take a few seconds.
  */
 function statesToCompare({ machine }: Protocol): number {
   return machine === undefined ? 200 : Math.min(50, Math.ceil(machineStatesMax(machine) / 40));
@@ -66,12 +69,14 @@ export interface WatchedFile {
 }
 
 /**
- * Finds out whether charts depend on module variables or on `globalThis`. In production, each process has its own variables.
- * In a check, all processes share them, and they aren't part of any state.
+ * Finds out whether charts depend on module variables or on `globalThis`. In production, each
+ * process has its own variables. In a check, all processes share them, and they aren't part of any
+ * state.
  *
- * It reads the variables around the model's functions before and after a search. If it can load the spec again, all
- * processes and monitors also take their steps in two fresh copies of the modules, in opposite orders. The results are the
- * same if a chart depends only on its context and the event.
+ * It reads the variables around the model's functions before and after a search. If it can load the
+ * spec again, all processes and monitors also take their steps in two fresh copies of the modules,
+ * in opposite orders. The results are the same if a chart depends only on its context and the
+ * event.
  */
 export class SharedVariables implements VariableAudit {
   readonly #file: WatchedFile | undefined;
@@ -81,7 +86,10 @@ export class SharedVariables implements VariableAudit {
   /** The first steps of each process and monitor. */
   #first: readonly (readonly RetakenStep[])[] = [];
 
-  /** @param file - The spec file to reload. Without it, as in a test, steps aren't compared with a fresh copy. */
+  /**
+   * @param file - The spec file to reload. Without it, as in a test, steps aren't compared with a
+   *   fresh copy.
+   */
   constructor(file?: WatchedFile) {
     this.#file = file;
     if (file === undefined) return;
@@ -90,14 +98,14 @@ export class SharedVariables implements VariableAudit {
     const variables = readModuleVariables(scope);
     const model = defaultModel(protocol);
     this.#loaded = { globals, variables, model, outer: this.#outerState(model) };
-    // A helper may catch the error of a write to frozen data, which the chart's own code doesn't show. Writes are
-    // allowed when a single machine is checked.
+    // A helper may catch the error of a write to frozen data, which the chart's own code doesn't
+    // show. Writes are allowed when a single machine is checked.
     if (protocol.machine === undefined && moduleHidesWrites(code)) noticeAllWrites();
   }
 
   /**
-   * Checks that the model's first steps give the same results in reloaded copies of the spec. Call it once, after the
-   * file is loaded.
+   * Checks that the model's first steps give the same results in reloaded copies of the spec. Call
+   * it once, after the file is loaded.
    *
    * @throws FaultlineError `FL214`.
    *
@@ -132,8 +140,9 @@ export class SharedVariables implements VariableAudit {
   }
 
   /**
-   * After a search, checks again that no step depends on a variable. If a variable has changed, this repeats the
-   * search's steps in reloaded copies of the spec. Otherwise it only repeats the first steps.
+   * After a search, checks again that no step depends on a variable. If a variable has changed,
+   * this repeats the search's steps in reloaded copies of the spec. Otherwise it only repeats the
+   * first steps.
    *
    * Cost: a few milliseconds if no variable has changed, and otherwise up to twice the search.
    */
@@ -147,21 +156,25 @@ export class SharedVariables implements VariableAudit {
       const tables = ofRuns ?? explore(model, Math.min(statesMax, distinctStates));
       if (tables !== undefined) await this.#compare(tables, written);
     } else if (model.protocol.machine === undefined) {
-      // State may have changed unnoticed: private fields can't be read, and a helper may write to its argument.
+      // State may have changed unnoticed: private fields can't be read, and a helper may write to
+      // its argument.
       const step = this.#first.flatMap(allSteps).find(isDifferentNow);
       if (step !== undefined) throw dependsOn([], step, 'after the check');
     }
   }
 
-  /** The names of the module variables that have changed since the spec was loaded, together with `written`. */
+  /**
+   * The names of the module variables that have changed since the spec was loaded, together with
+   * `written`.
+   */
   #changed(written: readonly string[]): readonly string[] {
     const now = readModuleVariables(this.#file!.scope);
     return [...new Set([...writtenBetween(this.#loaded!.variables, now), ...written])];
   }
 
   /**
-   * The variables that a model's functions can reach. Undefined when a single machine is checked, because it may write
-   * to variables.
+   * The variables that a model's functions can reach. Undefined when a single machine is checked,
+   * because it may write to variables.
    */
   #outerState(model: Model | undefined): OuterState | undefined {
     const { code, protocol } = this.#file!;
@@ -181,7 +194,8 @@ export class SharedVariables implements VariableAudit {
     for (const order of [indices.toReversed(), ...(indices.length > 1 ? [indices] : [])]) {
       restoreGlobals(this.#loaded!.globals);
       const again = await freshCopy().catch((error: unknown) => {
-        // Some packages, such as Firebase, can't be started twice. A machine can be checked without the comparison.
+        // Some packages, such as Firebase, can't be started twice. A machine can be checked without
+        // the comparison.
         if (machine === undefined) throw error;
       });
       if (again === undefined) break;
@@ -190,8 +204,8 @@ export class SharedVariables implements VariableAudit {
       for (const index of order) {
         const step = findDifferentIn(copy, index, followed[index]!);
         if (step === undefined) continue;
-        // A machine's initial context may get a random value when its file is loaded. The check then covers only that
-        // initial context.
+        // A machine's initial context may get a random value when its file is loaded. The check
+        // then covers only that initial context.
         if (machine === undefined || changed.length > 0 || step.trigger?.kind !== 'start')
           throw dependsOn(changed, step, `in a fresh copy of "${path}"`);
         machine.trial.fixedSources.add('the code of the first context');
@@ -231,8 +245,8 @@ interface Loaded {
 }
 
 /**
- * Watches variables when the spec can't be reloaded, as in a test. Only writes that look like filling a cache are
- * accepted, and some variables can't be watched.
+ * Watches variables when the spec can't be reloaded, as in a test. Only writes that look like
+ * filling a cache are accepted, and some variables can't be watched.
  */
 function watchWithoutCopy(model: Model): VariableWatch {
   // When a single machine is checked, it may write to variables.
@@ -267,8 +281,8 @@ function defaultModel(protocol: Protocol): Model | undefined {
 }
 
 /**
- * Explores the first states of a model, and returns the tables of their local steps. Undefined if this throws an error
- * that the check will report anyway.
+ * Explores the first states of a model, and returns the tables of their local steps. Undefined if
+ * this throws an error that the check will report anyway.
  */
 function explore(given: Model, states: number): StateSlots | undefined {
   const { protocol } = given;
@@ -277,8 +291,8 @@ function explore(given: Model, states: number): StateSlots | undefined {
   try {
     return withDefaultHorizon(given, (model) => {
       const run = new CheckRun({ ...model, properties: {} }, { statesMax: Math.min(states, most) });
-      // Stop at the state limit. Going on to compare merged states can take ten times as long, and the steps would
-      // still be only a sample.
+      // Stop at the state limit. Going on to compare merged states can take ten times as long, and
+      // the steps would still be only a sample.
       while (run.advance(states) && run.search.ending !== 'statesMax');
       return run.system.stateSlots;
     });

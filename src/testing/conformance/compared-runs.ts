@@ -1,4 +1,6 @@
-/** Takes random runs in the charts and in an implementation side by side, and compares each step. */
+/**
+ * Takes random runs in the charts and in an implementation side by side, and compares each step.
+ */
 import { FaultlineError } from '../../base/errors.ts';
 import type { Model } from '../../protocol/model.ts';
 import { isLiveness } from '../../protocol/property.ts';
@@ -103,7 +105,8 @@ export class ConformanceRunner {
   /**
    * Takes one run, and evaluates the properties along it.
    *
-   * @throws If the run fails. `difference` or `violation` then has the details, unless the spec itself has an error.
+   * @throws If the run fails. `difference` or `violation` then has the details, unless the spec
+   *   itself has an error.
    */
   async run(seed: number, takeSteps: (run: OpenRun) => Promise<void>): Promise<void> {
     if (this.#chosen.system.localSteps > localStepsMax)
@@ -131,7 +134,10 @@ export class ConformanceRunner {
     this.runCount += 1;
   }
 
-  /** Takes one enabled step in the charts and the implementation. The random number `order` selects the step. */
+  /**
+   * Takes one enabled step in the charts and the implementation. The random number `order` selects
+   * the step.
+   */
   async advance(run: OpenRun, order: number): Promise<void> {
     if (this.#test.isLate) await this.#test.yield();
     const step = this.#choose(run, order);
@@ -205,8 +211,8 @@ export class ConformanceRunner {
   }
 
   /**
-   * Finds the first property violation along a run. Properties are evaluated on the charts, since the implementations
-   * have behaved the same.
+   * Finds the first property violation along a run. Properties are evaluated on the charts, since
+   * the implementations have behaved the same.
    */
   #evaluate({ initial, steps }: ProtocolRun): FoundInRun | undefined {
     const ids = steps.flatMap(({ id }) => id ?? []).values();
@@ -235,7 +241,8 @@ export class ConformanceRunner {
   async shrink(): Promise<boolean> {
     const attempt = async (run: ProtocolRun) => {
       const best = this.difference!;
-      // Try twice: a failed `look` may leave state behind, such as uncollected messages, which fails the next start.
+      // Try twice: a failed `look` may leave state behind, such as uncollected messages, which
+      // fails the next start.
       for (let tries = 2; tries > 0; tries -= 1) {
         await this.#repeat(run);
         if (this.difference === best) return undefined;
@@ -324,8 +331,8 @@ export class ConformanceRunner {
 }
 
 /**
- * Adds to a trace the sends that didn't change the network, such as resending a message that is still in flight. An
- * implementation has to send those messages, too.
+ * Adds to a trace the sends that didn't change the network, such as resending a message that is
+ * still in flight. An implementation has to send those messages, too.
  */
 function withEverySend(trace: Trace, taken: readonly RunStep[]): Trace {
   const steps = trace.steps.map((step, at) => {
@@ -356,7 +363,10 @@ export function describeDifference(
   return `In "${protocol.id}", ${id} differs from its chart ${where}:\n${reason.trimEnd()}`;
 }
 
-/** The steps that bring each process under test into a given initial state: a start, and possibly a crash. */
+/**
+ * The steps that bring each process under test into a given initial state: a start, and possibly a
+ * crash.
+ */
 export function expectStart(enumerator: StepEnumerator, slots: Int32Array): readonly Expectation[] {
   return enumerator.system.stateSlots.processes.flatMap((process, slot) => {
     if (!enumerator.isTested(process)) return [];
@@ -382,7 +392,10 @@ export function expectStart(enumerator: StepEnumerator, slots: Int32Array): read
   });
 }
 
-/** What an implementation must do in a step of a run. Undefined if the step involves no process under test. */
+/**
+ * What an implementation must do in a step of a run. Undefined if the step involves no process
+ * under test.
+ */
 export function expectStep(
   enumerator: StepEnumerator,
   { action, process, local, step }: RunStep,

@@ -11,7 +11,10 @@ import { DrivenProcess, type AnyImplement } from './driven-process.ts';
 import type { ExpectedStep } from './local-steps.ts';
 import { TestScope } from './test-scope.ts';
 
-/** A failing sequence of one process's steps. In the last step, the implementation differs from its chart. */
+/**
+ * A failing sequence of one process's steps. In the last step, the implementation differs from its
+ * chart.
+ */
 export interface ProcessFailure {
   readonly declaration: ProcessDeclaration;
   readonly steps: readonly ExpectedStep[];
@@ -24,14 +27,18 @@ interface TestSubject {
 }
 
 /**
- * The state of one conformance test: the implementations, and the transitions and faults that have been tried on them.
+ * The state of one conformance test: the implementations, and the transitions and faults that have
+ * been tried on them.
  */
 export class ConformanceTest {
   /** The model that the user has chosen. */
   readonly model: Model;
   readonly role: string | undefined;
   readonly driven: DrivenProcess[] = [];
-  /** What to report if the test times out now: a sentence on its progress, or the failure that is being shrunk. */
+  /**
+   * What to report if the test times out now: a sentence on its progress, or the failure that is
+   * being shrunk.
+   */
   progress: () => string | Error = () => 'The test has taken no step yet.';
   readonly #implementation: AnyImplement | undefined;
   readonly #timeout = currentTimeout();
@@ -45,7 +52,8 @@ export class ConformanceTest {
   #extrasEndAt: number | undefined;
 
   /**
-   * Runs a test, and then removes its hooks and restores the globals. Fails shortly before the test runner's timeout.
+   * Runs a test, and then removes its hooks and restores the globals. Fails shortly before the test
+   * runner's timeout.
    */
   static async run<Result>(
     model: Model,
@@ -80,11 +88,12 @@ export class ConformanceTest {
     role === (this.role ?? role);
 
   /**
-   * The implementation of a process, created on first use. Models of different sizes share it if they have the same
-   * chart.
+   * The implementation of a process, created on first use. Models of different sizes share it if
+   * they have the same chart.
    */
   drive(declaration: ProcessDeclaration): DrivenProcess {
-    // The default implementation, a live actor, also depends on the stimuli, which vary with the model's size.
+    // The default implementation, a live actor, also depends on the stimuli, which vary with the
+    // model's size.
     const key = this.#implementation === undefined ? declaration : declaration.chart;
     const byId = this.#byChart.getOrInsertComputed(key, () => new Map<string, DrivenProcess>());
     return byId.getOrInsertComputed(declaration.id, () => {
@@ -94,7 +103,10 @@ export class ConformanceTest {
     });
   }
 
-  /** Whether the timeout is so near that each step has to {@link yield}. Otherwise, a long run would outlast the test. */
+  /**
+   * Whether the timeout is so near that each step has to {@link yield}. Otherwise, a long run would
+   * outlast the test.
+   */
   get isLate(): boolean {
     return realNow() > this.#timeoutAt - marginMs;
   }
@@ -110,8 +122,8 @@ export class ConformanceTest {
   }
 
   /**
-   * Runs a sequence of steps in the implementation of one process. Returns the failure if a step differs from the
-   * chart.
+   * Runs a sequence of steps in the implementation of one process. Returns the failure if a step
+   * differs from the chart.
    */
   async follow(
     declaration: ProcessDeclaration,
@@ -137,8 +149,8 @@ export class ConformanceTest {
   }
 
   /**
-   * Like {@link follow}, but tries again if the start fails. After a failure, `look` may have left state behind, such
-   * as uncollected messages.
+   * Like {@link follow}, but tries again if the start fails. After a failure, `look` may have left
+   * state behind, such as uncollected messages.
    */
   async followAgain(
     declaration: ProcessDeclaration,
@@ -149,8 +161,8 @@ export class ConformanceTest {
   }
 
   /**
-   * Whether there is time for optional tests, such as local walks. They get a third of the time that is left after the
-   * required steps, so they don't make a slow test time out.
+   * Whether there is time for optional tests, such as local walks. They get a third of the time
+   * that is left after the required steps, so they don't make a slow test time out.
    */
   hasTimeFor(extras: string): boolean {
     this.#extrasEndAt ??= realNow() + (this.#timeoutAt - realNow()) / 3;
@@ -166,8 +178,8 @@ export class ConformanceTest {
   }
 
   /**
-   * Records a fault as tried, and ignores other actions. A fault of a process counts only if that process is under
-   * test.
+   * Records a fault as tried, and ignores other actions. A fault of a process counts only if that
+   * process is under test.
    */
   noteAction(action: Action): void {
     const kind = faultOf(action) ?? (action.kind === 'restart' ? 'restart' : undefined);
@@ -195,7 +207,10 @@ export class ConformanceTest {
     );
   }
 
-  /** One line about the transitions that no step took, the faults that didn't occur, and the other omissions. */
+  /**
+   * One line about the transitions that no step took, the faults that didn't occur, and the other
+   * omissions.
+   */
   describeLeftOut(): string {
     const untaken = Object.entries(this.untaken).flatMap(([role, names]) =>
       names.length === 0 ? [] : `${names.join(', ')} of ${role}`,

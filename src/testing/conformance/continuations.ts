@@ -13,32 +13,41 @@ import {
 } from './local-steps.ts';
 import { findRestarts, StandaloneChart } from './standalone-chart.ts';
 
-/** A path that goes on after a transition, to show whether the transition has led to the right state. */
+/**
+ * A path that goes on after a transition, to show whether the transition has led to the right
+ * state.
+ */
 export interface Continuation {
   readonly steps: readonly ExpectedStep[];
-  /** The chart's steps after a restart that the model doesn't declare. Empty if the path has no such restart. */
+  /**
+   * The chart's steps after a restart that the model doesn't declare. Empty if the path has no such
+   * restart.
+   */
   readonly undeclared: readonly LocalStep[];
   /**
-   * For a path with an undeclared restart: the steps that must be possible in the model. These are the steps before the
-   * crash, and the step that the crash delays.
+   * For a path with an undeclared restart: the steps that must be possible in the model. These are
+   * the steps before the crash, and the step that the crash delays.
    */
   readonly premise?: readonly ExpectedStep[];
 }
 
 /** The most self-loops (steps that change nothing) that a continuation takes in one state. */
 const loopsMax = 8;
-/** The most local states to search for the nearest output, and to compute distinguishing paths for. */
+/**
+ * The most local states to search for the nearest output, and to compute distinguishing paths for.
+ */
 const nodesMax = 200;
 
 /**
- * Continues each transition of a process with each step that can follow it, directly and after a crash and a restart. Then
- * the path goes on until the chart emits something. Last come the events that would make other states emit something.
+ * Continues each transition of a process with each step that can follow it, directly and after a
+ * crash and a restart. Then the path goes on until the chart emits something. Last come the events
+ * that would make other states emit something.
  *
- * A path that only covers a transition may end after it, or overwrite its wrong result. An implementation shows its state
- * only by what it does next, and its disk only after a restart.
+ * A path that only covers a transition may end after it, or overwrite its wrong result. An
+ * implementation shows its state only by what it does next, and its disk only after a restart.
  *
- * Source: Chow, "Testing Software Design Modeled by Finite-State Machines", IEEE Transactions on Software Engineering 4(3),
- * 1978: the switch cover and the W-method.
+ * Source: Chow, "Testing Software Design Modeled by Finite-State Machines", IEEE Transactions on
+ * Software Engineering 4(3), 1978: the switch cover and the W-method.
  */
 export class Continuations {
   readonly #graph: LocalStepGraph;
@@ -47,15 +56,21 @@ export class Continuations {
   readonly #tree: Tree;
   readonly #suffixes = new Map<number, readonly (readonly StepEdge[])[]>();
   /**
-   * The distinct shortest paths from a local state to an output. Replaying them shows which state an implementation is
-   * in.
+   * The distinct shortest paths from a local state to an output. Replaying them shows which state
+   * an implementation is in.
    */
   readonly #distinguishingPaths: readonly (readonly StepEdge[])[];
   readonly #toOutput = new Map<number, readonly StepEdge[]>();
-  /** Computes the steps after a restart. Only set if the process has durable data but the model never restarts it. */
+  /**
+   * Computes the steps after a restart. Only set if the process has durable data but the model
+   * never restarts it.
+   */
   readonly #standalone: StandaloneChart | undefined;
 
-  /** @param mayLeaveModel - Whether a process with durable data restarts even if the model has no crashes. */
+  /**
+   * @param mayLeaveModel - Whether a process with durable data restarts even if the model has no
+   *   crashes.
+   */
   constructor(graph: LocalStepGraph, model: Model, mayLeaveModel: boolean) {
     const { edges, ignored, declaration } = graph;
     // Steps that emit events reveal the most about the state, so they come first.
@@ -112,8 +127,8 @@ export class Continuations {
   }
 
   /**
-   * The paths to append at a node: each single outgoing edge, and then each distinguishing path that can be followed
-   * from there.
+   * The paths to append at a node: each single outgoing edge, and then each distinguishing path
+   * that can be followed from there.
    */
   #listSuffixes(node: number): readonly (readonly StepEdge[])[] {
     const follow = (way: readonly StepEdge[]) => {
@@ -138,8 +153,8 @@ export class Continuations {
   }
 
   /**
-   * The two edges that crash the process after the given edge and restart it with its durable data, if the model has
-   * them.
+   * The two edges that crash the process after the given edge and restart it with its durable data,
+   * if the model has them.
    */
   #findRestart({ to, step }: StepEdge): readonly StepEdge[] | undefined {
     const durable = durablePart(
@@ -164,7 +179,10 @@ export class Continuations {
     );
   }
 
-  /** A shortest path that leaves a node and ends with a step that emits an event. Empty if no such step is near. */
+  /**
+   * A shortest path that leaves a node and ends with a step that emits an event. Empty if no such
+   * step is near.
+   */
   #findOutput(start: number): readonly StepEdge[] {
     return this.#toOutput.getOrInsertComputed(start, () => {
       const tree = searchTree(start, (node) => this.#listExits(node), nodesMax);
@@ -179,8 +197,8 @@ export class Continuations {
   }
 
   /**
-   * Continues a path with a crash and a restart that the model doesn't have. Afterwards the process gets only stimuli,
-   * and at most one message that was in flight before the crash.
+   * Continues a path with a crash and a restart that the model doesn't have. Afterwards the process
+   * gets only stimuli, and at most one message that was in flight before the crash.
    */
   #restartAlone(path: readonly StepEdge[], exit: StepEdge | undefined): Continuation {
     const chart = this.#standalone!;
@@ -224,7 +242,10 @@ export class Continuations {
   }
 }
 
-/** A breadth-first search tree: maps each node, nearest first, to the last edge of a shortest path to it. */
+/**
+ * A breadth-first search tree: maps each node, nearest first, to the last edge of a shortest path
+ * to it.
+ */
 type Tree = ReadonlyMap<number, StepEdge | undefined>;
 
 function searchTree(

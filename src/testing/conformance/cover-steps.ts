@@ -13,7 +13,8 @@ export interface GraphStep {
  * A path continues with an uncovered edge or, if there is none, takes the shortest path to one.
  *
  * @param start - The start of every path.
- * @param lengthMax - A path ends at this length, to stay readable. It may exceed it to reach its first uncovered edge.
+ * @param lengthMax - A path ends at this length, to stay readable. It may exceed it to reach its
+ *   first uncovered edge.
  * @param onPath - Called before each path. It can end the work by throwing.
  * @returns Paths, each as a list of edge indices.
  *
@@ -43,13 +44,13 @@ export function coverSteps(
 }
 
 /**
- * Lengthens paths so that each edge on a cycle is taken at least twice. An implementation may remember more than its
- * chart, and go wrong only the second time.
+ * Lengthens paths so that each edge on a cycle is taken at least twice. An implementation may
+ * remember more than its chart, and go wrong only the second time.
  *
  * @param paths - From {@link coverSteps}.
- * @param options - `isKept`: whether an implementation keeps its memory across an edge, which a crash doesn't. `loops`:
- * the index of the first self-loop that isn't on the paths yet. Each such loop is taken twice when a path first reaches
- * its node.
+ * @param options - `isKept`: whether an implementation keeps its memory across an edge, which a
+ *   crash doesn't. `loops`: the index of the first self-loop that isn't on the paths yet. Each such
+ *   loop is taken twice when a path first reaches its node.
  */
 export function repeatSteps(
   edges: readonly GraphStep[],
@@ -64,7 +65,10 @@ export function repeatSteps(
   const cycles = edgesByStart(edges, isInCycle);
   const loopsAt = edgesByStart(edges, (edge) => edge >= loops);
   const repeated = new Set<number>();
-  /** The edges that close a cycle through the edges in `run`, and then take those edges a second time. */
+  /**
+   * The edges that close a cycle through the edges in `run`, and then take those edges a second
+   * time.
+   */
   const again = (run: readonly number[]): readonly number[] => {
     run.forEach((edge, at) => run.indexOf(edge) < at && repeated.add(edge));
     const first = run.findIndex((edge) => !repeated.has(edge));
@@ -110,7 +114,10 @@ function componentsOf(edges: readonly GraphStep[], isKept: (edge: number) => boo
   return finish(strongComponents({ offsets, targets: Int32Array.from(targets) }));
 }
 
-/** Shorter paths from node 0 that end like `path`: with its last edge, then its last two, four, eight and so on. */
+/**
+ * Shorter paths from node 0 that end like `path`: with its last edge, then its last two, four,
+ * eight and so on.
+ */
 export function* shortcuts(
   edges: readonly GraphStep[],
   path: readonly number[],

@@ -20,7 +20,8 @@ export class DrivenProcess {
   readonly role: string;
   readonly handlers: Handlers;
   /**
-   * Whether the chart has started a timer that couldn't be compared, because the implementation has no `runningTimers`.
+   * Whether the chart has started a timer that couldn't be compared, because the implementation has
+   * no `runningTimers`.
    */
   hasUncomparedTimers = false;
   /** Whether the implementation's `start` has ever returned. */
@@ -53,8 +54,8 @@ export class DrivenProcess {
   }
 
   /**
-   * Takes a step in the implementation, and compares it with the chart. If the model has clocks, `Date` shows the
-   * process's clock during the step.
+   * Takes a step in the implementation, and compares it with the chart. If the model has clocks,
+   * `Date` shows the process's clock during the step.
    *
    * @throws The error of the implementation, or an error about the timers.
    */
@@ -91,7 +92,8 @@ export class DrivenProcess {
     const implementation = this.#implementation;
     const handlers = this.handlers;
     switch (cause.kind) {
-      // The implementation gets its own copy of the data and may change it, as if it came from a disk or a socket.
+      // The implementation gets its own copy of the data and may change it, as if it came from a
+      // disk or a socket.
       case 'start': {
         const input = watchFields(copyData(cause.input), this.readFields);
         handlers.forget();
@@ -133,7 +135,10 @@ export class DrivenProcess {
 /** {@link Implement} for any chart. */
 export type AnyImplement = (process: ImplementedProcess) => object;
 
-/** A crash that the model doesn't declare. It isn't passed to `look`, which may assume that every step has a state. */
+/**
+ * A crash that the model doesn't declare. It isn't passed to `look`, which may assume that every
+ * step has a state.
+ */
 export function describeUnseenCrash(process: ProcessId): ExpectedStep {
   return { ...describeCrash(`crash ${process}`), cause: unseenCrash };
 }

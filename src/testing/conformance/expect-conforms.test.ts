@@ -99,8 +99,8 @@ describe('expectConforms', () => {
     expect(await expectConforms(protocol)).toEqual([
       // It starts, receives a coin, and receives the notice that the box is full.
       { process: 'visitor', role: 'visitor', steps: 3, paths: 1 },
-      // It starts; takes a coin when it has none, and when it has one; is emptied; crashes with none, one
-      // and two; and starts again with each.
+      // It starts; takes a coin when it has none, and when it has one; is emptied; crashes with
+      // none, one and two; and starts again with each.
       { process: 'box', role: 'box', steps: 1 + 2 + 1 + 3 + 3, paths: 1 },
     ]);
   });
@@ -378,7 +378,10 @@ describe('An implementation that never returns', () => {
   });
 });
 
-/** A newspaper that stores its readers in a record, without an order, and sends each of them two messages. */
+/**
+ * A newspaper that stores its readers in a record, without an order, and sends each of them two
+ * messages.
+ */
 const paper = setup({
   types: {
     context: {} as { readers: Readonly<Record<string, true>> },

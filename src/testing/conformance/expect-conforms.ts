@@ -36,7 +36,10 @@ export interface ProcessPaths extends TestedProcess {
   /** The distinct steps of the process in all reachable states. The paths cover each of them. */
   readonly steps: number;
   readonly paths: readonly PathTest[];
-  /** False if some steps may be missing: the search was cut at `statesMax`, or an invoked actor answers. Otherwise absent. */
+  /**
+   * False if some steps may be missing: the search was cut at `statesMax`, or an invoked actor
+   * answers. Otherwise absent.
+   */
   readonly complete?: false;
 }
 
@@ -46,7 +49,10 @@ export interface PathsOptions extends StepsOptions {
   readonly role?: string | undefined;
   /** The approximate maximum number of steps in a path. Default: 50. */
   readonly stepsMax?: number | undefined;
-  /** Runs the paths. Default: `TestModel` of `xstate/graph`, which comes with XState. You can pass that of `@xstate/test`. */
+  /**
+   * Runs the paths. Default: `TestModel` of `xstate/graph`, which comes with XState. You can pass
+   * that of `@xstate/test`.
+   */
   readonly TestModel?: TestModelClass | undefined;
 }
 
@@ -55,8 +61,8 @@ export interface ConformanceOptions<Chart extends AnyChart = never> extends Path
   /** Creates the implementation. Default: the chart itself, as a live actor. */
   readonly implementation?: Implement<Chart> | undefined;
   /**
-   * If false, the test only uses faults that the model declares. By default, it also restarts processes that have
-   * durable data.
+   * If false, the test only uses faults that the model declares. By default, it also restarts
+   * processes that have durable data.
    */
   readonly localWalks?: boolean | undefined;
 }
@@ -71,7 +77,10 @@ export interface Conformance {
   readonly steps: number;
   /** The number of paths that were run. */
   readonly paths: number;
-  /** False if some steps may be missing: the search was cut at `statesMax`, or an invoked actor answers. Otherwise absent. */
+  /**
+   * False if some steps may be missing: the search was cut at `statesMax`, or an invoked actor
+   * answers. Otherwise absent.
+   */
   readonly complete?: false;
   /**
    * False if the implementation has no `runningTimers`. Otherwise absent. It isn't enumerable, so
@@ -81,15 +90,18 @@ export interface Conformance {
 }
 
 /**
- * Tests implementations against the charts of a protocol. Every step that a process takes in any reachable state is
- * repeated in the implementation, on few paths, and the results are compared. Further paths go on after each transition, also
- * through a crash and a restart, until a wrong state would show. A pass prints what it has left out.
+ * Tests implementations against the charts of a protocol. Every step that a process takes in any
+ * reachable state is repeated in the implementation, on few paths, and the results are compared.
+ * Further paths go on after each transition, also through a crash and a restart, until a wrong
+ * state would show. A pass prints what it has left out.
  *
  * @param protocol - Made by `defineProtocol`.
- * @param options - The implementation, size, parameters and faults. A tiny size covers most steps of a chart.
+ * @param options - The implementation, size, parameters and faults. A tiny size covers most steps
+ *   of a chart.
  * @returns The tested steps, by process.
- * @throws The error of the first step that differs, with a short path to it; an error shortly before Vitest's timeout, or
- * if there is no step to test; FaultlineError and SpecError like `checkSync`.
+ * @throws The error of the first step that differs, with a short path to it; an error shortly
+ *   before Vitest's timeout, or if there is no step to test; FaultlineError and SpecError like
+ *   `checkSync`.
  *
  * @example
  * it('runs as it was explored', async () => {
@@ -174,7 +186,10 @@ function countSteps(processes: readonly PlannedProcess[]): number {
 /** Continuations may take as many steps as the covering paths, plus this many. */
 const continuedStepsMin = 6000;
 
-/** Tests the paths that continue after each transition, as far as time allows. Returns the number of paths tested. */
+/**
+ * Tests the paths that continue after each transition, as far as time allows. Returns the number of
+ * paths tested.
+ */
 async function takeContinuations(
   test: ConformanceTest,
   processes: readonly PlannedProcess[],
@@ -213,7 +228,8 @@ async function takeContinuation(
     );
     if (at !== undefined) {
       test.omissions.add('differences on continuations that no run of the model has');
-      // A failed `look` may leave state behind. Start the process once, so that this state doesn't fail the next path.
+      // A failed `look` may leave state behind. Start the process once, so that this state doesn't
+      // fail the next path.
       await test.follow(declaration, steps.slice(0, 1));
       // If the impossible step changes nothing, the path may be possible without it.
       if (premise !== undefined || !isAlike(steps[at]!.state, steps[at - 1]?.state)) return;
@@ -246,7 +262,8 @@ function cutText({ title }: Protocol, statesMax: number): string {
  * Finds few paths that cover every step of every process, for tests that run them in their own way.
  *
  * @returns By process, in the order of the protocol.
- * @throws Error if there is no step to test, or shortly before the test's timeout; FaultlineError and SpecError like `checkSync`.
+ * @throws Error if there is no step to test, or shortly before the test's timeout; FaultlineError
+ *   and SpecError like `checkSync`.
  *
  * Cost: the search, a second expansion of each state, and the cost of `coverSteps`.
  */
@@ -261,8 +278,8 @@ export async function processPaths(
 interface PlannedProcess extends ProcessPaths {
   readonly graph: LocalStepGraph;
   /**
-   * Shorter paths that end with the same steps as a failing path, shortest first. They are likely to fail in the same
-   * way.
+   * Shorter paths that end with the same steps as a failing path, shortest first. They are likely
+   * to fail in the same way.
    */
   readonly shorter: (path: readonly ExpectedStep[]) => Iterable<PathTest>;
 }

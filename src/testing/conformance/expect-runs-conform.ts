@@ -22,28 +22,37 @@ import { withProbedHorizon } from '../../engine/system/time/clock-probe.ts';
 export interface RunsConformanceOptions<Chart extends AnyChart = never> extends RunsOptions {
   /** The role that is implemented. The other processes run as charts. Default: all. */
   readonly role?: string | undefined;
-  /** Creates the implementation of a process, as for `expectConforms`. Default: the chart itself, as a live actor. */
+  /**
+   * Creates the implementation of a process, as for `expectConforms`. Default: the chart itself, as
+   * a live actor.
+   */
   readonly implementation?: Implement<Chart> | undefined;
   /** The maximum number of steps in a run. Default: 400. */
   readonly stepsMax?: number | undefined;
-  /** Whether each process is also tested alone, with restarts, delays and duplicates that the model may not have. Default: true. */
+  /**
+   * Whether each process is also tested alone, with restarts, delays and duplicates that the model
+   * may not have. Default: true.
+   */
   readonly localWalks?: boolean | undefined;
 }
 
 /**
- * Tests implementations in random runs of the whole protocol, with its faults. Nothing is explored first, so the model can
- * have any size. fast-check chooses the steps. Each is compared with the chart, and all properties are evaluated.
+ * Tests implementations in random runs of the whole protocol, with its faults. Nothing is explored
+ * first, so the model can have any size. fast-check chooses the steps. Each is compared with the
+ * chart, and all properties are evaluated.
  *
- * Local walks follow, in which each process is tested alone. Unless you pass `size`, `parameters` or `mutation`, some walks and
- * further runs have larger sizes.
+ * Local walks follow, in which each process is tested alone. Unless you pass `size`, `parameters`
+ * or `mutation`, some walks and further runs have larger sizes.
  *
- * Runs that pass prove nothing. What they covered is returned and printed. fast-check must be installed.
+ * Runs that pass prove nothing. What they covered is returned and printed. fast-check must be
+ * installed.
  *
  * @param protocol - Made by `defineProtocol`.
- * @param options - The implementation; size, parameters and faults; the number and length of the runs.
- * @throws ConformanceError with the diagram of the shrunk run and the seed that repeats it; ViolationError if a run
- * violates a property; Error shortly before the test's timeout, or if too little was tested; FaultlineError and SpecError
- * like `checkSync`.
+ * @param options - The implementation; size, parameters and faults; the number and length of the
+ *   runs.
+ * @throws ConformanceError with the diagram of the shrunk run and the seed that repeats it;
+ *   ViolationError if a run violates a property; Error shortly before the test's timeout, or if too
+ *   little was tested; FaultlineError and SpecError like `checkSync`.
  */
 export async function expectRunsConform<Chart extends AnyChart = never>(
   protocol: Protocol,
@@ -60,7 +69,8 @@ export async function expectRunsConform<Chart extends AnyChart = never>(
     const walks = new LocalWalks(test, sizes, { runs, stepsMax, faultWeight });
     const larger = new LargerRuns(test, sizes, { stepsMax, faultWeight });
     const { localWalks = true } = options;
-    // A run in a larger size can cost as much as ten normal runs. Local walks also vary the size, and are much cheaper.
+    // A run in a larger size can cost as much as ten normal runs. Local walks also vary the size,
+    // and are much cheaper.
     const largerShare = localWalks ? 0.02 : 0.2;
     const further = [
       { name: 'local walks', sampler: walks, count: localWalks ? runs : 0 },
@@ -137,7 +147,10 @@ async function takeRuns(
   return { seed, runs: numRuns, ...runner.summarize() };
 }
 
-/** A batch of additional random tests, either local walks or runs in larger sizes, that follows the main runs. */
+/**
+ * A batch of additional random tests, either local walks or runs in larger sizes, that follows the
+ * main runs.
+ */
 interface Samples {
   readonly name: string;
   readonly kind: number;
@@ -220,7 +233,8 @@ async function checkRuns(
     );
   }
   const number = fc.noBias(fc.integer({ min: 0, max: 2 ** 31 - 1 }));
-  // The enabled steps are known only during the run, so a command is just a random number that selects one of them.
+  // The enabled steps are known only during the run, so a command is just a random number that
+  // selects one of them.
   const command = number.map((order): AsyncCommand<OpenRun, ConformanceRunner> => ({
     check: ({ idleCount }) => idleCount < idleStepsMax,
     run: (run, real) => real.advance(run, order),

@@ -18,53 +18,72 @@ interface PendingAnswer {
   readonly asked: string;
   readonly by: Handler | undefined;
   readonly resolve: (answer: ServiceAnswer) => void;
-  /** Whether a timer has fired since `answerFrom` was called, so the code may have stopped waiting for the answer. */
+  /**
+   * Whether a timer has fired since `answerFrom` was called, so the code may have stopped waiting
+   * for the answer.
+   */
   isOverdue?: boolean;
 }
 
-/** A call that is idle for this long is assumed to wait for a later step. A test spends this time only once. */
+/**
+ * A call that is idle for this long is assumed to wait for a later step. A test spends this time
+ * only once.
+ */
 const graceMs = 1000;
-/** A call that hasn't returned after this long gets a warning. If nothing else would end the test, the call fails. */
+/**
+ * A call that hasn't returned after this long gets a warning. If nothing else would end the test,
+ * the call fails.
+ */
 const stallMs = 10_000;
 /** How often to poll asynchronous work that has no completion callback. */
 const pollMs = 10;
-/** Unawaited work that lasts more than this many turns of the event loop is treated as a background loop. */
+/**
+ * Unawaited work that lasts more than this many turns of the event loop is treated as a background
+ * loop.
+ */
 const turnsMax = 300;
 
 /**
- * Runs the functions of an implementation, and detects the end of each step: the moment when the code can't continue
- * without another step. This class only observes the code, which may use real sockets or the test's fake timers. In
- * contrast, `adapt` takes control of the code's timers.
+ * Runs the functions of an implementation, and detects the end of each step: the moment when the
+ * code can't continue without another step. This class only observes the code, which may use real
+ * sockets or the test's fake timers. In contrast, `adapt` takes control of the code's timers.
  */
 export class Handlers {
   readonly scope: TestScope;
   readonly races = new Races();
   /** The processes whose answers the code has ever awaited. */
   readonly asked = new Set<string>();
-  /** Whether the code has ever used a promise or a callback. If not, its steps needn't wait for Node's event loop. */
+  /**
+   * Whether the code has ever used a promise or a callback. If not, its steps needn't wait for
+   * Node's event loop.
+   */
   isAsync = false;
   /** The step that is being taken. */
   step: ExpectedStep | undefined;
-  /** Set by `adapt`: whether the code has done nothing yet in a step in which the chart sends something or changes its timers. */
+  /**
+   * Set by `adapt`: whether the code has done nothing yet in a step in which the chart sends
+   * something or changes its timers.
+   */
   isBehind: ((step: ExpectedStep) => Promise<boolean>) | undefined;
   readonly #running = new Set<Handler>();
   /** The running calls that wait for a later step without `answerFrom`. */
   readonly #suspended = new Set<Handler>();
   /**
-   * Asynchronous work that will soon end by itself, such as a file read. Each maps to a function that says whether it
-   * is still running.
+   * Asynchronous work that will soon end by itself, such as a file read. Each maps to a function
+   * that says whether it is still running.
    */
   readonly #work = new Map<object, () => boolean>();
   /** The real timers that the code has started since the process last started. */
   #timers: NodeTimer[] = [];
   #pendingAnswers: PendingAnswer[] = [];
   /**
-   * The sender of a message that an `answerFrom` call consumed in this step, although the code may have stopped waiting
-   * for it.
+   * The sender of a message that an `answerFrom` call consumed in this step, although the code may
+   * have stopped waiting for it.
    */
   #answeredBy: string | undefined;
   /**
-   * Whether the code has external I/O, such as a socket. An external reply can take any time while the code looks idle.
+   * Whether the code has external I/O, such as a socket. An external reply can take any time while
+   * the code looks idle.
    */
   #isConnected = false;
   #hasBackgroundLoop = false;
@@ -106,7 +125,8 @@ export class Handlers {
     const returned = runHandler(handler, call);
     if (typeof (returned as Partial<Promise<void>> | undefined)?.then !== 'function') return false;
     const end = (failure?: { readonly error: unknown }) => {
-      // Ignore the failure of a call that began before a crash: it isn't part of the restarted process.
+      // Ignore the failure of a call that began before a crash: it isn't part of the restarted
+      // process.
       if (this.#running.delete(handler)) this.#failure ??= failure;
       this.#suspended.delete(handler);
       this.#notify();
@@ -128,8 +148,8 @@ export class Handlers {
   /**
    * Passes a message to the oldest `answerFrom` that waits for it.
    *
-   * @param accepted - The chart's step, if the chart reacts to the message. If the code has stopped waiting for one
-   * call, the message then goes to the next call.
+   * @param accepted - The chart's step, if the chart reacts to the message. If the code has stopped
+   *   waiting for one call, the message then goes to the next call.
    * @returns False if the code had stopped waiting for all calls, so the message had no effect.
    */
   async answer(message: EventData, accepted: ExpectedStep | undefined): Promise<boolean> {
@@ -168,8 +188,8 @@ export class Handlers {
   }
 
   /**
-   * Tracks an async resource, such as a timer or a socket, that the implementation has created. An async hook calls
-   * this, so it must not throw.
+   * Tracks an async resource, such as a timer or a socket, that the implementation has created. An
+   * async hook calls this, so it must not throw.
    */
   adopt(type: string, resource: object): void {
     this.isAsync = true;
@@ -260,7 +280,10 @@ export class Handlers {
     return idleMs >= (this.scope.hasWaitingCalls ? 0 : graceMs * (isLikely ? 1 : 4));
   }
 
-  /** Hints about the implementation's asynchronous code that may explain why the current step fails or is slow. */
+  /**
+   * Hints about the implementation's asynchronous code that may explain why the current step fails
+   * or is slow.
+   */
   get notes(): readonly string[] {
     const [busy] = this.#listBusy();
     const [suspended] = this.#suspended;

@@ -6,11 +6,14 @@ import type { ExpectedStep } from './local-steps.ts';
 import { Races } from './test-scope.ts';
 
 /**
- * A timer shorter than this that the chart doesn't have is a *pause*: it simulates the duration of some work, such as a
- * write.
+ * A timer shorter than this that the chart doesn't have is a *pause*: it simulates the duration of
+ * some work, such as a write.
  */
 const pauseMaxMs = 100;
-/** A step with more than this many pauses (short timers that the chart doesn't have) counts as an endless loop. */
+/**
+ * A step with more than this many pauses (short timers that the chart doesn't have) counts as an
+ * endless loop.
+ */
 const pausesMax = 1000;
 
 /** A running timer of the implementation that corresponds to a timer of the chart. */
@@ -20,15 +23,15 @@ interface NamedTimer {
   /** Whether the timer was started in the current step. */
   isNew: boolean;
   /**
-   * Set if the code used `setTimeout` or a similar function: the timer, and the event-loop phase in which it was
-   * started.
+   * Set if the code used `setTimeout` or a similar function: the timer, and the event-loop phase in
+   * which it was started.
    */
   readonly real?: { readonly own: ProgramTimer; readonly startedIn: number };
 }
 
 /**
- * The timers of a class, by their names in the chart. A real timer gets the name of the chart's timer that starts in the
- * same step and has the same delay.
+ * The timers of a class, by their names in the chart. A real timer gets the name of the chart's
+ * timer that starts in the same step and has the same delay.
  */
 export class HostTimers {
   readonly #code: HostedCode;
@@ -40,13 +43,13 @@ export class HostTimers {
   #countBefore = 0;
   #wonBefore: number;
   /**
-   * The delays used so far by pauses, and by real timers that match a timer of the chart. A delay in both sets could
-   * hide an extra timer.
+   * The delays used so far by pauses, and by real timers that match a timer of the chart. A delay
+   * in both sets could hide an extra timer.
    */
   readonly #used = { pauses: new Set<number>(), timers: new Set<number>() };
   /**
-   * Real timers that the code may have abandoned, as the loser of a `Promise.race`. Each maps to its former name in the
-   * chart, or to ''.
+   * Real timers that the code may have abandoned, as the loser of a `Promise.race`. Each maps to
+   * its former name in the chart, or to ''.
    */
   readonly #stale = new Map<ProgramTimer, string>();
 
@@ -76,7 +79,10 @@ export class HostTimers {
     return this.#code.loop.timers.filter((own) => !this.#stale.has(own));
   }
 
-  /** The running timers that have a name in the chart. A real timer loses its name when it is cleared or restarted. */
+  /**
+   * The running timers that have a name in the chart. A real timer loses its name when it is
+   * cleared or restarted.
+   */
   #list(): readonly NamedTimer[] {
     for (const timer of this.#named) {
       const { own, startedIn } = timer.real ?? {};
@@ -123,7 +129,8 @@ export class HostTimers {
       code.advanceTo(pause.dueMs);
       code.fire(pause);
     }
-    // Code rarely clears a timer that has lost a `Promise.race`, and can't clear the timer of `AbortSignal.timeout`.
+    // Code rarely clears a timer that has lost a `Promise.race`, and can't clear the timer of
+    // `AbortSignal.timeout`.
     const mayHaveLost = ({ signal, timer }: ProgramTimer) =>
       signal !== undefined || (this.#races.won > this.#wonBefore && !timer.repeats);
     for (const timer of this.#listCanceled(step).filter(({ real }) => mayHaveLost(real!.own))) {
@@ -143,8 +150,8 @@ export class HostTimers {
   }
 
   /**
-   * Gives new real timers the names of the chart's timers with matching delays. Returns the real timers that match
-   * none.
+   * Gives new real timers the names of the chart's timers with matching delays. Returns the real
+   * timers that match none.
    */
   #nameNew(step: ExpectedStep): readonly ProgramTimer[] {
     const running = Object.keys(step.state!.timers);
@@ -180,8 +187,8 @@ export class HostTimers {
   }
 
   /**
-   * Fires the timers that the code has abandoned. Only firing shows whether a timer is the harmless loser of a
-   * `Promise.race`.
+   * Fires the timers that the code has abandoned. Only firing shows whether a timer is the harmless
+   * loser of a `Promise.race`.
    * @param requireNoEffect - Called after each timer.
    * @throws If a timer has an effect, or hasn't lost a race.
    */
@@ -214,8 +221,8 @@ export class HostTimers {
   }
 
   /**
-   * The error text for the first timer that the chart has started and the code hasn't, with a leading space. Empty if
-   * there is no such timer.
+   * The error text for the first timer that the chart has started and the code hasn't, with a
+   * leading space. Empty if there is no such timer.
    */
   #describeMissing(step: ExpectedStep, ms: number): string {
     const missing = this.#findMissing(step);
@@ -242,7 +249,8 @@ export class HostTimers {
     this.#pauses = [];
     this.#wonBefore = this.#races.won;
     this.#countBefore = timers.length;
-    // Enter a new phase, so that a timer that is restarted in the next step gets a different `startedIn`.
+    // Enter a new phase, so that a timer that is restarted in the next step gets a different
+    // `startedIn`.
     this.#code.loop.enterPhase('poll');
   }
 

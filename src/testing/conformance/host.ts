@@ -13,7 +13,10 @@ import { addToMessage, byReceiver, type Delays, type Implementation } from './im
 import type { ExpectedStep } from './local-steps.ts';
 import { currentHandler, type TestScope } from './test-scope.ts';
 
-/** The network, the disk and the named timers of one process. After a crash, it ignores the calls of the old object. */
+/**
+ * The network, the disk and the named timers of one process. After a crash, it ignores the calls of
+ * the old object.
+ */
 export interface Host<Saved = any> {
   /** Sends a message to the process in its field `to`. The message is copied as JSON. */
   readonly send: (
@@ -23,7 +26,10 @@ export interface Host<Saved = any> {
   readonly save: (saved: Saved) => void;
   /** A copy of the data that was last saved. Undefined if the disk is empty. */
   readonly disk: Saved | undefined;
-  /** Starts the timer that has this name in the chart. Returns the function that cancels it. You can use `setTimeout` instead. */
+  /**
+   * Starts the timer that has this name in the chart. Returns the function that cancels it. You can
+   * use `setTimeout` instead.
+   */
   readonly startTimer: (name: string, callback: () => unknown) => () => void;
 }
 
@@ -40,8 +46,9 @@ export interface HostedProcess {
 /** The options of {@link adapt}. */
 export interface AdaptOptions {
   /**
-   * The delays that your code passes to `setTimeout`, by timer name. Each is a number of milliseconds, a range `[min,
-   * max]`, or a function that computes either from the chart's delay. Default: the chart's delay.
+   * The delays that your code passes to `setTimeout`, by timer name. Each is a number of
+   * milliseconds, a range `[min, max]`, or a function that computes either from the chart's delay.
+   * Default: the chart's delay.
    */
   readonly delays?: Delays | undefined;
 }
@@ -49,10 +56,12 @@ export interface AdaptOptions {
 const optionKeys: Keys<AdaptOptions> = { delays: true };
 
 /**
- * Connects a class to `expectConforms` and `expectRunsConform`. After each step, it must have sent the chart's messages,
- * and have started and canceled exactly the chart's timers. It restarts from its own disk, so a forgotten write fails the test.
+ * Connects a class to `expectConforms` and `expectRunsConform`. After each step, it must have sent
+ * the chart's messages, and have started and canceled exactly the chart's timers. It restarts from
+ * its own disk, so a forgotten write fails the test.
  *
- * The class runs on the event loop of programs: the test fires its real timers, and sets its clock and its random numbers.
+ * The class runs on the event loop of programs: the test fires its real timers, and sets its clock
+ * and its random numbers.
  *
  * @param create - Makes a new object for each start and restart. It may be asynchronous.
  *
@@ -96,7 +105,10 @@ class Incarnation {
   readonly #diskAtStart: string | undefined;
   /** The chart's durable data, if this is a restart. */
   readonly #recovered: object | undefined;
-  /** The chart's context after its first start. The code needn't save fields that still have these initial values. */
+  /**
+   * The chart's context after its first start. The code needn't save fields that still have these
+   * initial values.
+   */
   #firstContext: Fields | undefined;
   readonly #sent: EventData[] = [];
   #process: HostedProcess | undefined;
@@ -168,7 +180,10 @@ class Incarnation {
     this.code.run(() => this.#process!.receive(event));
   }
 
-  /** Stops the code. Timers that the code has abandoned fire first, to check that they have no effect. */
+  /**
+   * Stops the code. Timers that the code has abandoned fire first, to check that they have no
+   * effect.
+   */
   crash(): void | Promise<void> {
     const { code, timers } = this;
     if (this.#passed === undefined || code.hasFailed || !timers.hasStale) return code.stop();
@@ -222,7 +237,10 @@ class Incarnation {
     return this.#process!.look?.(step) as void | Promise<void>;
   }
 
-  /** Adds a hint to an error if the process restarted from other data than the chart did, which is the likely cause. */
+  /**
+   * Adds a hint to an error if the process restarted from other data than the chart did, which is
+   * the likely cause.
+   */
   #blamingDisk(error: Error): Error {
     const recovered = copyJson(this.#recovered ?? {});
     const saved = { ...this.#firstContext, ...(JSON.parse(this.#diskAtStart ?? '{}') as Fields) };

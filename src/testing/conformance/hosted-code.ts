@@ -12,7 +12,10 @@ interface HostClock {
   readonly readModel: () => number | undefined;
 }
 
-/** A class that `adapt` runs on the event loop of programs, from a start of its process to the next crash. */
+/**
+ * A class that `adapt` runs on the event loop of programs, from a start of its process to the next
+ * crash.
+ */
 export class HostedCode implements SandboxedCode {
   readonly setup: SandboxedCode['setup'];
   readonly loop = new EventLoop(this);

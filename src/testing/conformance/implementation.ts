@@ -12,8 +12,8 @@ import { isObject } from '../../protocol/records.ts';
 import type { Chart as AnyChart, ExpectedStep } from './local-steps.ts';
 
 /**
- * An implementation of a role. Each function may be asynchronous. The type of the chart, such as `typeof participant`,
- * gives the functions the types of the input, the events and the context.
+ * An implementation of a role. Each function may be asynchronous. The type of the chart, such as
+ * `typeof participant`, gives the functions the types of the input, the events and the context.
  */
 export interface Implementation<Chart extends AnyChart = never> {
   /**
@@ -40,8 +40,8 @@ export interface Implementation<Chart extends AnyChart = never> {
    */
   look(expected: ExpectedStep<ContextIn<Chart>>): void | Promise<void>;
   /**
-   * The names of the timers that are running, once for each timer. A timer too many or too few fails the test. Without this
-   * function, timers aren't compared.
+   * The names of the timers that are running, once for each timer. A timer too many or too few
+   * fails the test. Without this function, timers aren't compared.
    */
   runningTimers?(): Iterable<string> | Promise<Iterable<string>>;
 }
@@ -55,7 +55,10 @@ type EventIn<Chart extends AnyChart> = [Chart] extends [never]
   ? EventData
   : ReceivedEvent<Chart> & EventData;
 
-/** Creates the implementation of a process. It is called once for each process, and again if another size has another chart. */
+/**
+ * Creates the implementation of a process. It is called once for each process, and again if another
+ * size has another chart.
+ */
 export type Implement<Chart extends AnyChart = never> = (
   process: ImplementedProcess,
 ) => Implementation<Chart>;
@@ -71,8 +74,8 @@ export interface TestedProcess {
 /** The process to implement. */
 export interface ImplementedProcess extends TestedProcess {
   /**
-   * Waits for the next message from another process, for code that calls a service and awaits its answer. The test goes
-   * on while it waits. The message isn't passed to `receive`.
+   * Waits for the next message from another process, for code that calls a service and awaits its
+   * answer. The test goes on while it waits. The message isn't passed to `receive`.
    */
   readonly answerFrom: (process: ProcessId) => Promise<ServiceAnswer>;
 }
@@ -87,7 +90,8 @@ export type Delays = Readonly<Record<string, Duration | ((delay: number) => Dura
 type Duration = number | readonly [min: number, max: number];
 
 /**
- * Appends text to both an error's `message` and its `stack`. Node prints the stack, and test runners print the message.
+ * Appends text to both an error's `message` and its `stack`. Node prints the stack, and test
+ * runners print the message.
  */
 export function addToMessage(error: unknown, text: string): void {
   if (!isObject(error) || typeof error.message !== 'string') return;
@@ -102,7 +106,8 @@ export function addToMessage(error: unknown, text: string): void {
 }
 
 /**
- * Compares the timers that an implementation runs, or has started in a step, with those of the chart.
+ * Compares the timers that an implementation runs, or has started in a step, with those of the
+ * chart.
  *
  * @throws If they differ.
  */
@@ -116,7 +121,8 @@ export function requireTimers(
     new Error(
       `${problem} The chart ${verb}s ${expected.map((name) => `"${name}"`).join(' and ') || 'no timer'}.`,
     );
-  // Match longer names first: a name that includes its state is more specific than the bare timer name.
+  // Match longer names first: a name that includes its state is more specific than the bare timer
+  // name.
   for (const name of actual.map(String).sort((first, second) => second.length - first.length)) {
     const at = missing.findIndex((timer) => isTimerCalled(timer, name));
     if (at < 0) throw fail(`It ${verb}s a timer too many: "${name}".`);
@@ -151,8 +157,8 @@ export function requireRole({ protocol, processes }: Model, role: string | undef
 /**
  * Uses a chart as the implementation: it runs as a live actor, created by XState's `createActor`.
  *
- * Compares the state value, context, status, emitted events, and the timers that are started and running. The order of
- * messages to different processes is ignored, as in a network.
+ * Compares the state value, context, status, emitted events, and the timers that are started and
+ * running. The order of messages to different processes is ignored, as in a network.
  *
  * @param chart - Any chart that should behave like the explored one.
  * @param inspect - Receives XState's inspection events.
@@ -165,8 +171,8 @@ export function liveActor(chart: AnyChart, inspect?: Inspector, id?: string): Im
 /**
  * Like {@link liveActor}.
  *
- * @param declaration - If given, each stimulus is replaced by the matching event that the role's `stimuli` return for
- * the live actor, with its object references.
+ * @param declaration - If given, each stimulus is replaced by the matching event that the role's
+ *   `stimuli` return for the live actor, with its object references.
  */
 export function adaptLiveChart(live: LiveChart, declaration?: ProcessDeclaration): Implementation {
   return {
@@ -186,8 +192,8 @@ export function adaptLiveChart(live: LiveChart, declaration?: ProcessDeclaration
 }
 
 /**
- * Sorts emitted events by receiver, and keeps each receiver's order. The order across receivers is arbitrary, as in a
- * broadcast to the keys of a record.
+ * Sorts emitted events by receiver, and keeps each receiver's order. The order across receivers is
+ * arbitrary, as in a broadcast to the keys of a record.
  */
 export function byReceiver(emitted: readonly EventData[]): readonly EventData[] {
   const receiverOf = ({ to }: EventData) => (typeof to === 'string' ? to : '');

@@ -43,13 +43,22 @@ export interface ExpectedStep<Context = unknown> {
   /** A one-line label: `deliver prepare coordinator → participant1`. */
   readonly label: string;
   readonly cause: Cause;
-  /** The time on the process's clock, if the model has clocks. `Date.now()` returns this time during the step. */
+  /**
+   * The time on the process's clock, if the model has clocks. `Date.now()` returns this time during
+   * the step.
+   */
   readonly now?: number;
   /** The messages and observations that the chart emits in the step, in order. */
   readonly emitted: readonly EventData[];
-  /** The message fields that exist only for the properties, if the role declares any. Don't compare these fields. */
+  /**
+   * The message fields that exist only for the properties, if the role declares any. Don't compare
+   * these fields.
+   */
   readonly ghostFields?: readonly string[];
-  /** The names of the timers that the step starts and that are still running afterwards, in alphabetical order. */
+  /**
+   * The names of the timers that the step starts and that are still running afterwards, in
+   * alphabetical order.
+   */
   readonly started: readonly string[];
   /** The state after the step. Undefined if the process is down. */
   readonly state: ChartState<Context> | undefined;
@@ -67,13 +76,16 @@ export interface LocalStepGraph {
   readonly declaration: ProcessDeclaration;
   /** Node 0 stands for the process before its start. The other nodes are its local states. */
   readonly edges: readonly StepEdge[];
-  /** Self-loops for the events that the chart ignores in each local state, unless `edges` already has them. */
+  /**
+   * Self-loops for the events that the chart ignores in each local state, unless `edges` already
+   * has them.
+   */
   readonly ignored: readonly StepEdge[];
   /** The chart's steps from which the edges were made. */
   readonly taken: ReadonlySet<LocalStep>;
   /**
-   * Whether the process receives results from invoked actors. A test can't force those steps on an implementation, so
-   * they have no edges.
+   * Whether the process receives results from invoked actors. A test can't force those steps on an
+   * implementation, so they have no edges.
    */
   readonly hasAnswers: boolean;
   /** Whether the graph covers all reachable states. False if the search stopped at a limit. */
@@ -84,8 +96,8 @@ export interface LocalStepGraph {
 export const statesMaxDefault = 100_000;
 
 /**
- * How many states to explore between checks of the deadline. The number is small because a state with many events can
- * take milliseconds.
+ * How many states to explore between checks of the deadline. The number is small because a state
+ * with many events can take milliseconds.
  */
 const statesPerSlice = 100;
 
@@ -96,8 +108,9 @@ export interface StepsOptions extends ModelChoices {
 }
 
 /**
- * Explores a protocol and lists the steps of each process in all reachable states, once per local state. An in-flight
- * message or a stimulus that the chart ignores also counts as a step, which changes nothing.
+ * Explores a protocol and lists the steps of each process in all reachable states, once per local
+ * state. An in-flight message or a stimulus that the chart ignores also counts as a step, which
+ * changes nothing.
  *
  * @param onAction - Called once with each action of the model.
  * @param onStates - Called often with the number of states so far. It can end the work by throwing.
@@ -198,8 +211,8 @@ function* processSteps(
 }
 
 /**
- * Returns a function that maps an action's number to the slot of the acting process, or to undefined if no process
- * acts.
+ * Returns a function that maps an action's number to the slot of the acting process, or to
+ * undefined if no process acts.
  */
 function slotsOfActions(
   system: System,
@@ -311,8 +324,8 @@ class Collector {
 type Edges = Pick<LocalStepGraph, 'edges' | 'ignored'>;
 
 /**
- * Keeps the clock from going backward on any path. Each node stands for the earliest time at which the process reaches
- * that state. An edge that arrives later is redirected to a dead end.
+ * Keeps the clock from going backward on any path. Each node stands for the earliest time at which
+ * the process reaches that state. An edge that arrives later is redirected to a dead end.
  */
 function inOrderOfTime({ edges, ignored }: Edges, nodeCount: number): Edges {
   const earliest = new Map<number, number>();
@@ -334,8 +347,8 @@ interface Occasion extends Pick<ExpectedStep, 'label' | 'cause'> {
 }
 
 /**
- * Converts an action of the model to the event that the acting process sees. Undefined if its chart takes no step, as
- * in a pause.
+ * Converts an action of the model to the event that the acting process sees. Undefined if its chart
+ * takes no step, as in a pause.
  */
 export function findCause(
   { declaration }: ProcessTable,
@@ -412,12 +425,18 @@ export function describeCrash(label: string, now?: number): ExpectedStep {
   return now === undefined ? crash : { ...crash, now };
 }
 
-/** A key that identifies an edge. The label alone isn't enough: it omits the input, and shows `1` and `'1'` alike. */
+/**
+ * A key that identifies an edge. The label alone isn't enough: it omits the input, and shows `1`
+ * and `'1'` alike.
+ */
 function edgeKey(from: string, { label, cause, now }: Occasion): string {
   return `${from}\n${label}\n${jsonKey(cause)}\n${now}`;
 }
 
-/** A key that identifies a node: the chart's state if the process is up, and its durable data if it is down. */
+/**
+ * A key that identifies a node: the chart's state if the process is up, and its durable data if it
+ * is down.
+ */
 function keyOf(local: ProcessState): string {
   return local.alive ? String(local.state.key) : `down ${durableText(local)}`;
 }

@@ -31,7 +31,10 @@ type WalkStart = Pick<WalkFailure, 'model' | 'initial' | 'declaration'>;
 
 /** The share of walks in the default size, where long histories are cheapest. */
 const defaultSizeShare = 0.5;
-/** How many writes of each kind are tested with a crash right after them, and how many actions follow the restart. */
+/**
+ * How many writes of each kind are tested with a crash right after them, and how many actions
+ * follow the restart.
+ */
 const crashesPerWrite = 3;
 const actionsAfterCrash = 30;
 /** The maximum number of actions in all attempts to shrink a walk. */
@@ -40,8 +43,9 @@ const shrinkingActionsMax = 40_000;
 const actionsPerTable = 200_000;
 
 /**
- * Takes *local walks*: each process under test runs alone and is compared with its chart, with restarts and with late
- * and duplicate messages. The process gets the events that it received in a {@link RelaxedRun}.
+ * Takes *local walks*: each process under test runs alone and is compared with its chart, with
+ * restarts and with late and duplicate messages. The process gets the events that it received in a
+ * {@link RelaxedRun}.
  */
 export class LocalWalks {
   /** The number of walks that have passed. */
@@ -70,13 +74,14 @@ export class LocalWalks {
     const transitions = [...charts]
       .flatMap((chart) => partsOf(chart))
       .filter(({ kind }) => kind === 'transition');
-    // The budget of steps scales with the number of transitions, because a small chart is covered sooner.
+    // The budget of steps scales with the number of transitions, because a small chart is covered
+    // sooner.
     this.#stepsLeft = limits.runs * limits.stepsMax * Math.max(0.2, 0.03 * transitions.length);
   }
 
   /**
-   * Takes walks until they add up to about the length of an average run. A protocol that ends quickly gets several
-   * walks.
+   * Takes walks until they add up to about the length of an average run. A protocol that ends
+   * quickly gets several walks.
    *
    * @param draw - Gives the random numbers of fast-check.
    */
@@ -142,8 +147,8 @@ export class LocalWalks {
   }
 
   /**
-   * Repeats the run with a crash right after each kind of write that hasn't been tested enough. Random crashes would
-   * usually come after a later write.
+   * Repeats the run with a crash right after each kind of write that hasn't been tested enough.
+   * Random crashes would usually come after a later write.
    */
   async #crashAfterWrites(
     { model, processes, actions }: RelaxedRun,
@@ -171,8 +176,8 @@ export class LocalWalks {
   }
 
   /**
-   * Returns a predicate for actions that duplicate a request or its answer. Code that uses `answerFrom` relies on its
-   * transport to deliver each answer once.
+   * Returns a predicate for actions that duplicate a request or its answer. Code that uses
+   * `answerFrom` relies on its transport to deliver each answer once.
    */
   #repeatsAnswer({ declaration }: WalkStart): (action: RelaxedAction) => boolean {
     const { asked } = this.#test.drive(declaration).handlers;
@@ -188,7 +193,10 @@ export class LocalWalks {
     return run;
   }
 
-  /** Replays the given actions, skipping those that are impossible, and tests one process on the result. */
+  /**
+   * Replays the given actions, skipping those that are impossible, and tests one process on the
+   * result.
+   */
   async #attempt(
     start: WalkStart,
     actions: readonly RelaxedAction[],
@@ -203,8 +211,8 @@ export class LocalWalks {
   }
 
   /**
-   * Shrinks the walk in `difference`. See `shrinkRun` for why this removes actions, and not fast-check's random
-   * numbers.
+   * Shrinks the walk in `difference`. See `shrinkRun` for why this removes actions, and not
+   * fast-check's random numbers.
    *
    * @returns Whether its steps fail again when they are repeated.
    */
@@ -263,8 +271,8 @@ function locate(
 }
 
 /**
- * A key for the kind of write in a step: its transitions, and whether each changed durable field grows, shrinks or
- * keeps its size. Empty if no durable field changes.
+ * A key for the kind of write in a step: its transitions, and whether each changed durable field
+ * grows, shrinks or keeps its size. Empty if no durable field changes.
  */
 function classifyWrite(
   { role, durable }: ProcessDeclaration,

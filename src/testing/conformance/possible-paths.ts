@@ -8,12 +8,16 @@ import { isAlike } from '../../protocol/plain-data.ts';
 import { expectStart, expectStep } from './compared-runs.ts';
 import type { ExpectedStep } from './local-steps.ts';
 
-/** If the search exceeds this many states, the path is assumed to be possible, so its failure is reported. */
+/**
+ * If the search exceeds this many states, the path is assumed to be possible, so its failure is
+ * reported.
+ */
 const statesMax = 10_000;
 
 /**
- * Tells whether the steps of a process occur together in some behavior of the model. A path may enter a local state in one
- * behavior and leave it in another. Correct code that remembers more than its chart can fail on such a path.
+ * Tells whether the steps of a process occur together in some behavior of the model. A path may
+ * enter a local state in one behavior and leave it in another. Correct code that remembers more
+ * than its chart can fail on such a path.
  *
  * Cost: a search of the model for each question, so ask only about failures.
  */
@@ -27,7 +31,10 @@ export class PossiblePaths {
     this.#process = process;
   }
 
-  /** The index of the first step that can't follow the steps before it. Undefined if all are possible. */
+  /**
+   * The index of the first step that can't follow the steps before it. Undefined if all are
+   * possible.
+   */
   findImpossible(steps: readonly ExpectedStep[]): number | undefined {
     const { id, role } = this.#process;
     const enumerator = (this.#enumerator ??= new StepEnumerator(
@@ -50,7 +57,8 @@ export class PossiblePaths {
     for (const slots of enumerator.starts) add(slots, 0, expectStart(enumerator, slots));
     while (open.length <= steps.length && seen.size < statesMax) {
       const count = open.findLastIndex((states = []) => states.length > 0);
-      // The search skips the results of invoked actors, so with such actors the path may still be possible.
+      // The search skips the results of invoked actors, so with such actors the path may still be
+      // possible.
       if (count < 0) return enumerator.answered.size > 0 ? undefined : open.length - 1;
       const slots = open[count]!.shift()!;
       if (!enumerator.isInside(slots)) continue;

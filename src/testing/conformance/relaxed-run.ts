@@ -42,7 +42,10 @@ export interface RelaxedProcess {
   state: LocalState | undefined;
   /** The running timers, in the order in which they were started. */
   timers: readonly { readonly id: string; readonly name: string; readonly dueMs: number }[];
-  /** The distinct messages that the process has received and that may arrive again as duplicates, newest last. */
+  /**
+   * The distinct messages that the process has received and that may arrive again as duplicates,
+   * newest last.
+   */
   readonly received: RelaxedMessage[];
   readonly history: TakenStep[];
 }
@@ -57,20 +60,25 @@ interface TakenStep {
 }
 
 /**
- * The source of local walks: a run of the charts without the model's budgets, bounds and properties. Any message can be
- * late, and a message on an unordered link can arrive again at any time.
+ * The source of local walks: a run of the charts without the model's budgets, bounds and
+ * properties. Any message can be late, and a message on an unordered link can arrive again at any
+ * time.
  *
- * A process still gets only messages that its peers have sent, in order where the network keeps it. With timed
- * timeouts, timers fire in the order of their deadlines. Correct code may rely on all of this.
+ * A process still gets only messages that its peers have sent, in order where the network keeps it.
+ * With timed timeouts, timers fire in the order of their deadlines. Correct code may rely on all of
+ * this.
  *
- * Cost: one step of a chart per action. A transition system computes all possible steps in each state, which takes
- * about twenty times as long for five Raft servers.
+ * Cost: one step of a chart per action. A transition system computes all possible steps in each
+ * state, which takes about twenty times as long for five Raft servers.
  */
 export class RelaxedRun {
   readonly model: Model;
   readonly processes: ReadonlyMap<ProcessId, RelaxedProcess>;
   readonly actions: RelaxedAction[] = [];
-  /** Descriptions of the faults in this run that the model doesn't allow, such as "a duplicated message". */
+  /**
+   * Descriptions of the faults in this run that the model doesn't allow, such as "a duplicated
+   * message".
+   */
   readonly undeclared = new Set<string>();
   readonly isTimed: boolean;
   readonly #inFlight: RelaxedMessage[] = [];
@@ -126,7 +134,10 @@ export class RelaxedRun {
     return nextMs;
   }
 
-  /** Takes an action of another run, if it is possible here. A message may have another payload now, such as a lower term. */
+  /**
+   * Takes an action of another run, if it is possible here. A message may have another payload now,
+   * such as a lower term.
+   */
   retake(action: RelaxedAction): void {
     const found = this.#findLike(action);
     if (found !== undefined) this.take(found);
@@ -222,7 +233,8 @@ export class RelaxedRun {
 
   #remove({ received }: RelaxedProcess, delivered: RelaxedMessage): void {
     this.#inFlight.splice(this.#inFlight.indexOf(delivered), 1);
-    // Only unordered links duplicate messages, and a message from a process to itself crosses no link.
+    // Only unordered links duplicate messages, and a message from a process to itself crosses no
+    // link.
     if (delivered.isOrdered || delivered.from === delivered.process) return;
     if (!received.some(({ key }) => key === delivered.key)) received.push(delivered);
   }
@@ -285,8 +297,8 @@ export class RelaxedRun {
 }
 
 /**
- * Limits for a step of a walk: the number of values in its data, and the longest delay that Node supports. Walks ignore
- * the protocol's constraint, so data could otherwise double in every step.
+ * Limits for a step of a walk: the number of values in its data, and the longest delay that Node
+ * supports. Walks ignore the protocol's constraint, so data could otherwise double in every step.
  */
 const valuesMax = 2000;
 const delayMaxMs = 2 ** 31 - 1;
@@ -315,7 +327,8 @@ const hasOutgrown = memoize(({ next, emissions }: LocalStep): boolean => {
 });
 
 /**
- * Splits an emitted event into receiver, message and JSON. Memoized, because cached steps emit the same objects again.
+ * Splits an emitted event into receiver, message and JSON. Memoized, because cached steps emit the
+ * same objects again.
  */
 const readEmitted = memoize((event: EventData) => {
   const { to, from: _, ...message } = transportedCopy(event);

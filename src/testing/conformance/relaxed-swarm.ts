@@ -14,16 +14,17 @@ const calm = 0.002;
 const weightRanges = {
   deliver: { from: 1, to: 1, avoided: { below: 0.1, weight: 0.05 } },
   timeout: { from: 0.5, to: 0.05 },
-  // Some runs nearly disable a type of stimulus. If two stimuli compete, all processes then get the same one.
+  // Some runs nearly disable a type of stimulus. If two stimuli compete, all processes then get the
+  // same one.
   stimulus: { from: 2, to: 0.1, avoided: { above: 0.6, weight: 0.02 } },
 } satisfies Record<string, WeightRange>;
 
 /**
- * Chooses the actions of a {@link RelaxedRun}. As in `Swarm`, the weights differ from run to run, and from phase to
- * phase.
+ * Chooses the actions of a {@link RelaxedRun}. As in `Swarm`, the weights differ from run to run,
+ * and from phase to phase.
  *
- * A bug that needs several events at one process rarely shows if events are spread evenly. So each run has a focus: an
- * implemented process that gets most timeouts, stimuli and faults.
+ * A bug that needs several events at one process rarely shows if events are spread evenly. So each
+ * run has a focus: an implemented process that gets most timeouts, stimuli and faults.
  */
 export class RelaxedSwarm {
   readonly #run: RelaxedRun;
@@ -50,8 +51,8 @@ export class RelaxedSwarm {
     this.#run = run;
     this.#seed = seed;
     this.#faultWeight = faultWeight;
-    // Most runs begin with few timeouts and faults, because the protocol must make progress before a fault can destroy
-    // anything.
+    // Most runs begin with few timeouts and faults, because the protocol must make progress before
+    // a fault can destroy anything.
     const opening = { actionsLeft: 80 * this.#draw('opening'), timerFactor: calm, isolated: [] };
     this.#phase = this.#draw('calm') < 0.7 ? opening : this.#drawPhase(seed);
     this.#tested = processes.filter(({ chart }) => isTested(chart.declaration));
@@ -73,8 +74,8 @@ export class RelaxedSwarm {
     if (action?.kind !== 'duplicate') this.#phase.actionsLeft -= 1;
     if (this.#phase.actionsLeft <= 0 || this.#idleCount === idleActionsMax / 2)
       this.#phase = this.#drawPhase(order);
-    // Isolating a process right after it broadcasts leaves half-done work, which the other processes must undo or
-    // finish.
+    // Isolating a process right after it broadcasts leaves half-done work, which the other
+    // processes must undo or finish.
     const mayCut =
       changed !== undefined && step!.emissions.length > 1 && this.#phase.isolated.length === 0;
     if (mayCut && drawFraction(order, 14) < 0.5 * this.#draw('cuts'))
@@ -118,7 +119,8 @@ export class RelaxedSwarm {
   }
 
   /**
-   * Randomly decides on a restart. Restarts are most likely right after a state change, or when the protocol is idle.
+   * Randomly decides on a restart. Restarts are most likely right after a state change, or when the
+   * protocol is idle.
    */
   #chooseRestart(order: number): RelaxedAction | undefined {
     const midway =
@@ -149,8 +151,8 @@ export class RelaxedSwarm {
     const anyOne =
       drawFraction(order, 4) < 0.6 ? this.#focus : pickOne(this.#tested, drawFraction(order, 5))!;
     const { received } = changed && this.#tested.includes(changed) ? changed : anyOne;
-    // Choose the type first, so that rare types are duplicated as often as common types. Within a type, prefer recent
-    // messages.
+    // Choose the type first, so that rare types are duplicated as often as common types. Within a
+    // type, prefer recent messages.
     const type = pickOne(
       [...new Set(received.map(({ message }) => message.type))],
       drawFraction(order, 6),

@@ -7,7 +7,10 @@ import type { ConformanceTest, ProcessFailure } from './conformance-test.ts';
 import { expectedStepOf, type ExpectedStep } from './local-steps.ts';
 import { StandaloneChart } from './standalone-chart.ts';
 
-/** An integer parameter, such as the number of servers, that a test may raise from its default, `min`. */
+/**
+ * An integer parameter, such as the number of servers, that a test may raise from its default,
+ * `min`.
+ */
 interface Count {
   readonly name: string;
   readonly min: number;
@@ -15,15 +18,15 @@ interface Count {
 }
 
 /**
- * The largest default of a parameter that counts as a size. A larger default is probably a duration or an amount, where
- * adding one or two changes little.
+ * The largest default of a parameter that counts as a size. A larger default is probably a duration
+ * or an amount, where adding one or two changes little.
  */
 const countMax = 9;
 
 /**
- * The model sizes that a test uses if the user chose no size: the default, and larger sizes. Only counts, such as the
- * number of servers, are raised. Switches, choices, counts that default to 0 and parameters with a `group` stay as they
- * are, because they select optional features.
+ * The model sizes that a test uses if the user chose no size: the default, and larger sizes. Only
+ * counts, such as the number of servers, are raised. Switches, choices, counts that default to 0
+ * and parameters with a `group` stay as they are, because they select optional features.
  */
 export class Sizes {
   readonly #test: ConformanceTest;
@@ -49,8 +52,8 @@ export class Sizes {
   }
 
   /**
-   * Yields a random larger model, and then fallbacks in which fewer counts are raised. Counts grow by one or two, so
-   * both odd and even sizes occur.
+   * Yields a random larger model, and then fallbacks in which fewer counts are raised. Counts grow
+   * by one or two, so both odd and even sizes occur.
    */
   *listLarger(order: number): Generator<Model> {
     const growth = drawFraction(order, 1) < 0.5 ? 1 : 2;
@@ -72,8 +75,8 @@ export class Sizes {
   }
 
   /**
-   * Builds the model for a larger size. It has no properties or monitors, because the protocol may promise nothing for
-   * this size.
+   * Builds the model for a larger size. It has no properties or monitors, because the protocol may
+   * promise nothing for this size.
    */
   #makeModel(parameters: ModelChoices['parameters']): Model | undefined {
     const test = this.#test;
@@ -102,7 +105,9 @@ export class Sizes {
     return `{ ${grown.map(({ name }) => `${name}: ${parameters[name]}`).join(', ')} }`;
   }
 
-  /** The paragraph that tells the user in which size a failure occurred. Empty for the default size. */
+  /**
+   * The paragraph that tells the user in which size a failure occurred. Empty for the default size.
+   */
   explain(model: Model): readonly string[] {
     if (model === this.#test.model) return [];
     return [
@@ -111,9 +116,10 @@ export class Sizes {
   }
 
   /**
-   * Whether a failure in a larger size only shows that the code hard-codes a parameter's default. That isn't a bug if
-   * the parameter changes no input field that the code reads. To confirm it, the code must pass the same steps against
-   * the chart in which such parameters have their defaults.
+   * Whether a failure in a larger size only shows that the code hard-codes a parameter's default.
+   * That isn't a bug if the parameter changes no input field that the code reads. To confirm it,
+   * the code must pass the same steps against the chart in which such parameters have their
+   * defaults.
    */
   async isBuiltIn(model: Model, failure: ProcessFailure): Promise<boolean> {
     if (model === this.#test.model || !(await this.#followsDefault(model, failure))) return false;
@@ -124,8 +130,8 @@ export class Sizes {
   }
 
   /**
-   * The model that a role's code can infer from the input fields that it reads. Parameters that affect none of those
-   * fields are reset to their defaults.
+   * The model that a role's code can infer from the input fields that it reads. Parameters that
+   * affect none of those fields are reset to their defaults.
    */
   #findKnown(model: Model, role: string, read: ReadonlySet<string>): Model | undefined {
     const view = (other: Model | undefined) =>
@@ -171,7 +177,8 @@ export class Sizes {
 }
 
 /**
- * Recomputes the expected results of some steps with another chart, up to the first step that this chart can't take.
+ * Recomputes the expected results of some steps with another chart, up to the first step that this
+ * chart can't take.
  */
 function retakeSteps(
   chart: StandaloneChart,

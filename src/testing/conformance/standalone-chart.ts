@@ -14,7 +14,10 @@ import { transportedCopy } from '../../protocol/values/copies.ts';
 import { durablePart, restartInput } from '../../protocol/role.ts';
 import type { Cause, Chart } from './local-steps.ts';
 
-/** Computes single steps of a process's chart outside the model, including steps that the model can't reach. */
+/**
+ * Computes single steps of a process's chart outside the model, including steps that the model
+ * can't reach.
+ */
 export class StandaloneChart {
   readonly declaration: ProcessDeclaration;
   readonly vocabulary: Vocabulary;
@@ -33,8 +36,8 @@ export class StandaloneChart {
   }
 
   /**
-   * Computes the step for a cause. Undefined for a crash, for a timer that isn't running, and if the chart throws
-   * because it wasn't written for this step.
+   * Computes the step for a cause. Undefined for a crash, for a timer that isn't running, and if
+   * the chart throws because it wasn't written for this step.
    */
   take(from: LocalState | undefined, cause: Cause, now: number | undefined): LocalStep | undefined {
     const trigger = this.#findTrigger(from, cause);
@@ -45,7 +48,9 @@ export class StandaloneChart {
     );
   }
 
-  /** Like {@link take}, but it computes each step only once. Causes with the same key must be equal. */
+  /**
+   * Like {@link take}, but it computes each step only once. Causes with the same key must be equal.
+   */
   takeCached(
     from: LocalState | undefined,
     cause: Cause,
@@ -92,8 +97,8 @@ function unlessRejected<Result>(compute: () => Result): Result | undefined {
 }
 
 /**
- * Whether a process restarts: `declared` if the model says so, and `implied` if it only has durable data, which would be
- * useless otherwise.
+ * Whether a process restarts: `declared` if the model says so, and `implied` if it only has durable
+ * data, which would be useless otherwise.
  */
 export function findRestarts(
   model: Model,

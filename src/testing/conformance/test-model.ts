@@ -4,7 +4,8 @@ import { addToMessage } from './implementation.ts';
 import type { ExpectedStep } from './local-steps.ts';
 
 /**
- * The callbacks that test one step: `happen` takes the step in the system under test, and `look` compares the result.
+ * The callbacks that test one step: `happen` takes the step in the system under test, and `look`
+ * compares the result.
  */
 export interface StepTests {
   readonly happen: (step: ExpectedStep) => void | Promise<void>;
@@ -72,8 +73,8 @@ export function pathTests(
   TestModel: TestModelClass,
   onStep: () => void = () => undefined,
 ): readonly PathTest[] {
-  // Give each step its own event type: `TestModel` drops a path with the same events as another, and different steps
-  // can share a label.
+  // Give each step its own event type: `TestModel` drops a path with the same events as another,
+  // and different steps can share a label.
   const types = new Map<ExpectedStep, string>();
   const eventOf = (step: ExpectedStep) => {
     onStep();
@@ -109,8 +110,8 @@ export function pathTests(
             events: Object.fromEntries(path.steps.map(({ event }) => [event.type, take])),
           });
         } catch (error) {
-          // Replace the path that `TestModel` appends to the message, which misleadingly lists each state before the
-          // event that leads to it.
+          // Replace the path that `TestModel` appends to the message, which misleadingly lists each
+          // state before the event that leads to it.
           if (error instanceof Error) {
             const [message = ''] = error.message.split('\nPath:\n');
             error.message = message;
@@ -125,7 +126,10 @@ export function pathTests(
 /** A placeholder for the actor logic, which `TestModel` doesn't use if it is given the paths. */
 const logic = {};
 
-/** Formats a failing path as a numbered list. The last step is where the implementation differs from its chart. */
+/**
+ * Formats a failing path as a numbered list. The last step is where the implementation differs from
+ * its chart.
+ */
 export function describeSteps(steps: readonly ExpectedStep[]): string {
   return `The last of these steps differs:\n${steps.map(stepLine).join('\n')}`;
 }

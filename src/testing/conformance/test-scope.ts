@@ -5,22 +5,30 @@ import { Supervisor } from '../programs/sandboxed-code.ts';
 import { stopDateAt } from '../../protocol/clock-time.ts';
 import type { Handler } from './handlers.ts';
 
-/** Owns the hooks and patched globals of one conformance test. `close` removes them, however the test ends. */
+/**
+ * Owns the hooks and patched globals of one conformance test. `close` removes them, however the
+ * test ends.
+ */
 export class TestScope extends Supervisor {
   /** Whether a call of an implementation has been seen to wait for a later step. */
   hasWaitingCalls = false;
-  /** Whether a call of an implementation has hung. Shrinking then doesn't wait the full time for each further hang. */
+  /**
+   * Whether a call of an implementation has hung. Shrinking then doesn't wait the full time for
+   * each further hang.
+   */
   hasStalled = false;
   /**
-   * When `adapt` fires a timer that has lost a `Promise.race`. If true, it fires at once, so that later steps reveal
-   * its effect. If false, it fires when the chart next starts the same timer. Continuations and local walks set this to
-   * true, and covering paths and random runs to false.
+   * When `adapt` fires a timer that has lost a `Promise.race`. If true, it fires at once, so that
+   * later steps reveal its effect. If false, it fires when the chart next starts the same timer.
+   * Continuations and local walks set this to true, and covering paths and random runs to false.
    */
   firesStaleAtOnce = false;
   isClosed = false;
   /** Whether a test runner ends the test if it takes too long. */
   readonly hasTimeout: boolean;
-  /** What the test has skipped, apart from transitions and faults. A passing test prints this list. */
+  /**
+   * What the test has skipped, apart from transitions and faults. A passing test prints this list.
+   */
   readonly omissions = new Set<string>();
   /** Functions that restore the real `Date`. They are kept here in case a step never ends. */
   readonly #restores = new Set<() => void>();
@@ -74,8 +82,8 @@ export function currentHandler(): Handler | undefined {
 }
 
 /**
- * Runs code, and later its promises and callbacks, on behalf of a call of an implementation. With null, the code
- * belongs to the test itself.
+ * Runs code, and later its promises and callbacks, on behalf of a call of an implementation. With
+ * null, the code belongs to the test itself.
  */
 export function runHandler<Result>(handler: Handler | null, code: () => Result): Result {
   const outer = entered;
@@ -88,8 +96,8 @@ export function runHandler<Result>(handler: Handler | null, code: () => Result):
 }
 
 /**
- * Installs an async hook that attributes each new promise, timer or socket to the implementation call that created it.
- * Returns a function that removes the hook, which slows down every promise.
+ * Installs an async hook that attributes each new promise, timer or socket to the implementation
+ * call that created it. Returns a function that removes the hook, which slows down every promise.
  */
 function followHandlers(): () => void {
   const hook = createHook({
@@ -114,13 +122,16 @@ function followHandlers(): () => void {
   };
 }
 
-/** The calls of `Promise.race` and `Promise.any` in one process. Nothing else shows that code has stopped waiting for a promise. */
+/**
+ * The calls of `Promise.race` and `Promise.any` in one process. Nothing else shows that code has
+ * stopped waiting for a promise.
+ */
 export class Races {
   /** How many of the races have a winner. */
   won = 0;
   /**
-   * The number of the race that the most recently settled promise took part in, counted in the order in which races
-   * were won. Of nested races, the outermost is recorded last.
+   * The number of the race that the most recently settled promise took part in, counted in the
+   * order in which races were won. Of nested races, the outermost is recorded last.
    */
   #last = Infinity;
 
@@ -132,8 +143,8 @@ export class Races {
   }
 
   /**
-   * Starts watching. The returned function says whether a promise has since settled as the loser of a race that was
-   * already won.
+   * Starts watching. The returned function says whether a promise has since settled as the loser of
+   * a race that was already won.
    */
   watch(): () => boolean {
     const { won } = this;

@@ -4,8 +4,8 @@ import type { LiveRun, LiveStep } from './live-run.ts';
 import { listCauses } from './shrink.ts';
 
 /**
- * A condition that a failing run needs, and that the code's author may assume never happens, such as message
- * reordering.
+ * A condition that a failing run needs, and that the code's author may assume never happens, such
+ * as message reordering.
  */
 export interface BrokenAssumption {
   /** What happens in the run, as a sentence. */
@@ -13,8 +13,8 @@ export interface BrokenAssumption {
   /** A sentence that tells the user how to rule the condition out. */
   readonly advice: string;
   /**
-   * The changes to the model that rule the condition out. Undefined if shrinking has already shown that the failure
-   * needs the condition.
+   * The changes to the model that rule the condition out. Undefined if shrinking has already shown
+   * that the failure needs the condition.
    */
   readonly stricter?: Partial<Model>;
 }
@@ -81,8 +81,8 @@ function findLoss(run: LiveRun, steps: readonly LiveStep[]): BrokenAssumption | 
 }
 
 /**
- * Finds a message that overtakes an earlier one. This also covers most losses, which shrinking turns into messages that
- * are never delivered.
+ * Finds a message that overtakes an earlier one. This also covers most losses, which shrinking
+ * turns into messages that are never delivered.
  */
 function findOvertaking(run: LiveRun, steps: readonly LiveStep[]): BrokenAssumption | undefined {
   const { live, snapshots } = run;

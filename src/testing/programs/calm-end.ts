@@ -10,36 +10,46 @@ import type { LiveModel } from './live-model.ts';
 import { LiveRun, type LiveRunOptions } from './live-run.ts';
 import type { LiveOffer } from './offers.ts';
 
-/** Without the option `calmMs`, liveness goals must be met within this multiple of the longest timer's delay. */
+/**
+ * Without the option `calmMs`, liveness goals must be met within this multiple of the longest
+ * timer's delay.
+ */
 const timerFactor = 10;
 /**
- * Without the option `calmMs`, liveness goals get at least this much time, unless `calmStepsMin` steps are taken first.
+ * Without the option `calmMs`, liveness goals get at least this much time, unless `calmStepsMin`
+ * steps are taken first.
  */
 const calmMinMs = 30_000;
 const calmStepsMin = 20_000;
-/** Without the option `calmMs`, the final fault-free phase of a run is abandoned after this many steps. */
+/**
+ * Without the option `calmMs`, the final fault-free phase of a run is abandoned after this many
+ * steps.
+ */
 const calmStepsMax = 100_000;
 /**
- * A liveness goal counts as permanently met once it has held for this multiple of the longest timer's delay, or for
- * `watchSteps` steps.
+ * A liveness goal counts as permanently met once it has held for this multiple of the longest
+ * timer's delay, or for `watchSteps` steps.
  */
 const watchFactor = 3;
 const watchSteps = 50;
 /**
- * Each run multiplies `watchFactor` and `watchSteps` by a random factor up to this. Most runs draw a small factor,
- * which keeps them fast.
+ * Each run multiplies `watchFactor` and `watchSteps` by a random factor up to this. Most runs draw
+ * a small factor, which keeps them fast.
  */
 const patienceMax = 100;
 /**
- * Processes that take this many steps without time passing will probably never stop. From then on, time passes between
- * their messages.
+ * Processes that take this many steps without time passing will probably never stop. From then on,
+ * time passes between their messages.
  */
 const burstStepsMax = 2000;
-/** Processes that never stop exchanging messages get at least this many steps. If time can't pass, they get no more. */
+/**
+ * Processes that never stop exchanging messages get at least this many steps. If time can't pass,
+ * they get no more.
+ */
 const livelockSteps = 10_000;
 /**
- * Without a timer to jump to, a period is divided into this many time steps if there are fair stimuli, or into
- * `clockSlices` if a state depends on the clock.
+ * Without a timer to jump to, a period is divided into this many time steps if there are fair
+ * stimuli, or into `clockSlices` if a state depends on the clock.
  */
 const stimulusSlices = 1000;
 const clockSlices = 30;
@@ -51,8 +61,8 @@ type Moment = NonNullable<LiveRun['calm']>;
 const isLasting = ({ kind }: Property) => kind === 'eventuallyAlways';
 
 /**
- * Takes a whole run: the steps of `drive`, and then, if a liveness property is being checked, a final phase without
- * faults.
+ * Takes a whole run: the steps of `drive`, and then, if a liveness property is being checked, a
+ * final phase without faults.
  */
 export function runCalmly(
   live: LiveModel,
@@ -67,12 +77,13 @@ export function runCalmly(
 }
 
 /**
- * The *calm end* of a run: a final phase without faults, in which liveness properties are judged. It replaces the
- * search for a cycle, because the states of running code can't be compared.
+ * The *calm end* of a run: a final phase without faults, in which liveness properties are judged.
+ * It replaces the search for a cycle, because the states of running code can't be compared.
  *
- * Faults stop and are repaired, as far as the model allows that. Messages arrive at once and in order, timers fire on
- * time, and only fair stimuli arrive. Goals must be met after a period of `calmMs`. In a second period,
- * `eventuallyAlways` goals must stay met, and goals that arose during the first period must be met.
+ * Faults stop and are repaired, as far as the model allows that. Messages arrive at once and in
+ * order, timers fire on time, and only fair stimuli arrive. Goals must be met after a period of
+ * `calmMs`. In a second period, `eventuallyAlways` goals must stay met, and goals that arose during
+ * the first period must be met.
  */
 class CalmEnd {
   readonly #run: LiveRun;
@@ -96,8 +107,8 @@ class CalmEnd {
   async perform(): Promise<void> {
     const { judge } = this.#run;
     await this.#settle();
-    // Run the first period in two rounds: its length depends on the longest timer, which may only start during the
-    // period.
+    // Run the first period in two rounds: its length depends on the longest timer, which may only
+    // start during the period.
     for (let round = 0; round < 2; round += 1) {
       const { timerMaxMs, programs } = this.#run;
       this.#timerMaxMs = Math.max(timerMaxMs, ...programs.map(({ loop }) => loop.delayMaxMs()));
@@ -108,7 +119,9 @@ class CalmEnd {
     if (await this.#passPeriod(second)) judge.judgeLiveness(second.stepCount);
   }
 
-  /** Takes steps until a period ends. Returns false if the run is decided or abandoned before that. */
+  /**
+   * Takes steps until a period ends. Returns false if the run is decided or abandoned before that.
+   */
   async #passPeriod(begin: Moment): Promise<boolean> {
     const { judge, options } = this.#run;
     const isSecond = begin !== this.#begin;
@@ -133,8 +146,8 @@ class CalmEnd {
   }
 
   /**
-   * Whether the goals have held long enough since `watch`. The wait grows with the run, because each evaluation of a
-   * temporal formula reads the whole run.
+   * Whether the goals have held long enough since `watch`. The wait grows with the run, because
+   * each evaluation of a temporal formula reads the whole run.
    */
   #hasWatched(watch: Moment): boolean {
     const { stepCount, elapsedMs } = this.#since(watch);
@@ -172,7 +185,10 @@ class CalmEnd {
     await this.#settle();
   }
 
-  /** Takes all steps that need no time. If the processes exchange messages forever, takes only one round. */
+  /**
+   * Takes all steps that need no time. If the processes exchange messages forever, takes only one
+   * round.
+   */
   async #settle(): Promise<void> {
     const run = this.#run;
     const stepsMax = this.#isBusy
@@ -180,7 +196,8 @@ class CalmEnd {
       : burstStepsMax;
     this.#isBusy = false;
     for (let count = 0; count < stepsMax; count += 1) {
-      // Rotate through the kinds of steps, so that endless calls or restarts don't starve message delivery.
+      // Rotate through the kinds of steps, so that endless calls or restarts don't starve message
+      // delivery.
       const kinds = promptKinds.filter((kind) => run.offers.list(kind).length > 0);
       const kind = kinds[count % kinds.length];
       if (kind === undefined || run.judge.isOver) return;

@@ -72,8 +72,8 @@ interface WatchedProcess {
 interface ChartTimer extends RunningTimer {
   readonly id: string;
   /**
-   * For a session's timer: the incarnation of each client whose heartbeats renew the session. The first start is 1, and
-   * 0 means any earlier incarnation.
+   * For a session's timer: the incarnation of each client whose heartbeats renew the session. The
+   * first start is 1, and 0 means any earlier incarnation.
    */
   readonly incarnations?: Readonly<Record<ProcessId, number>>;
   /** For the timer of a session, when it would be due without further heartbeats. */
@@ -175,8 +175,8 @@ export class ChartInstance implements Instance {
   }
 
   /**
-   * Finds the reply to a request: the first message back to its sender. Streamed events, such as those of a watch, only
-   * count if there is no other message.
+   * Finds the reply to a request: the first message back to its sender. Streamed events, such as
+   * those of a watch, only count if there is no other message.
    */
   #findReply(emissions: LocalStep['emissions'], input: InstanceInput) {
     if (input.kind !== 'deliver' || input.packet.kind !== 'request') return undefined;
@@ -209,7 +209,10 @@ export class ChartInstance implements Instance {
     return [...kept, ...started];
   }
 
-  /** Adds to each session timer the incarnations of the clients whose heartbeats renew it. See `sessions.ts`. */
+  /**
+   * Adds to each session timer the incarnations of the clients whose heartbeats renew it. See
+   * `sessions.ts`.
+   */
   #withIncarnations(timers: readonly ChartTimer[], step: LocalStep, input: InstanceInput) {
     const { declaration, model, watch } = this.#setup;
     if (!hasSessions(declaration)) return timers;
@@ -237,8 +240,8 @@ export class ChartInstance implements Instance {
   }
 
   /**
-   * Updates a timer that the role lists in `failures`: heartbeats postpone its expiry. `heartbeats.ts` does the same
-   * for searches, in ticks.
+   * Updates a timer that the role lists in `failures`: heartbeats postpone its expiry.
+   * `heartbeats.ts` does the same for searches, in ticks.
    */
   #withHeartbeats(timer: ChartTimer, clockMs: number): ChartTimer {
     const { declaration, model, watch } = this.#setup;
@@ -267,8 +270,8 @@ export class ChartInstance implements Instance {
   }
 
   /**
-   * Whether a timer may fire next. Timers fire in the order of their deadlines, and equal timers in the order in which
-   * they were started.
+   * Whether a timer may fire next. Timers fire in the order of their deadlines, and equal timers in
+   * the order in which they were started.
    */
   #isNext({ dueMs, delayMs, isFailure }: ChartTimer, index: number): boolean {
     if (isFailure === true) return dueMs < Infinity;

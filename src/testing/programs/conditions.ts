@@ -1,5 +1,5 @@
-// The settings that vary between random runs: whether real I/O is interleaved with other steps, and whether clocks
-// disagree.
+// The settings that vary between random runs: whether real I/O is interleaved with other steps, and
+// whether clocks disagree.
 import type { Model } from '../../protocol/model.ts';
 import { drawFraction, Random } from '../../base/random.ts';
 import { grouped } from '../../report/text-layout.ts';
@@ -16,10 +16,12 @@ const agreeingRunsMax = 200;
 const agreeingStepsMax = 20_000;
 
 /**
- * The conditions of a random run. Half of all runs aren't interleaved, so that their steps take the protocol further.
+ * The conditions of a random run. Half of all runs aren't interleaved, so that their steps take the
+ * protocol further.
  *
- * @param isFirst - The first run is never interleaved. It fills the caches that all processes share, such as the promise of
- * a compiled WebAssembly module. Such a promise would never settle if its run ended before the step that settles it.
+ * @param isFirst - The first run is never interleaved. It fills the caches that all processes
+ *   share, such as the promise of a compiled WebAssembly module. Such a promise would never settle
+ *   if its run ended before the step that settles it.
  */
 export function drawConditions(model: Model, seed: number, isFirst: boolean): RunConditions {
   const draw = (purpose: number) => drawFraction(seed, -1 - purpose);
@@ -35,8 +37,8 @@ export function drawConditions(model: Model, seed: number, isFirst: boolean): Ru
 }
 
 /**
- * Looks for the same violation with synchronized clocks. A clock offset may only have spared the run a wait, and
- * blaming the clocks would then hide a bug that doesn't depend on them.
+ * Looks for the same violation with synchronized clocks. A clock offset may only have spared the
+ * run a wait, and blaming the clocks would then hide a bug that doesn't depend on them.
  *
  * @param mayGoOn - Asked before each random run.
  * @returns The given run, with simpler conditions, if there is no such violation.
@@ -61,7 +63,10 @@ export async function findAgreeingRun(
   return simpler;
 }
 
-/** Repeats a failure with only the conditions that it needs, and with the smallest offsets that are powers of ten. */
+/**
+ * Repeats a failure with only the conditions that it needs, and with the smallest offsets that are
+ * powers of ten.
+ */
 export async function simplifyConditions(failed: LiveRun): Promise<LiveRun> {
   let best = await dropConditions(failed);
   if (best.options.dateOffsetsMs === undefined) return best;
@@ -89,7 +94,10 @@ async function dropConditions(failed: LiveRun): Promise<LiveRun> {
   return (await repeatWith(best, { dateOffsetsMs: undefined }, tickEverywhere)) ?? best;
 }
 
-/** Replays a failing run under other conditions. Undefined if the replay doesn't fail in the same way. */
+/**
+ * Replays a failing run under other conditions. Undefined if the replay doesn't fail in the same
+ * way.
+ */
 async function repeatWith(
   failed: LiveRun,
   changed: Partial<RunConditions>,
@@ -113,8 +121,8 @@ function tickEverywhere(step: LiveStep): LiveStep {
 }
 
 /**
- * A note that lists the clock differences that a failure needs, after {@link simplifyConditions}. Empty if the clocks
- * agree.
+ * A note that lists the clock differences that a failure needs, after {@link simplifyConditions}.
+ * Empty if the clocks agree.
  */
 export function describeClocks(run: LiveRun): readonly string[] {
   const { dateOffsetsMs = [] } = run.options;

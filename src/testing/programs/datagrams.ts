@@ -123,7 +123,10 @@ export class Datagrams {
   }
 }
 
-/** Reads `port, address` or `{ port, address }` from the arguments of a method. Without a port, the result has 0. */
+/**
+ * Reads `port, address` or `{ port, address }` from the arguments of a method. Without a port, the
+ * result has 0.
+ */
 function readEndpoint([first, second]: readonly unknown[]) {
   const given = typeof first === 'object' ? first : { port: first, address: second };
   const { port, address } = (given ?? {}) as Partial<Record<keyof Endpoint, unknown>>;

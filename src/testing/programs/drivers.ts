@@ -1,5 +1,5 @@
-// Drivers choose the steps of a live run: at random, by replaying an earlier run, or from the `path` that a failure
-// printed.
+// Drivers choose the steps of a live run: at random, by replaying an earlier run, or from the
+// `path` that a failure printed.
 import { isDeepStrictEqual } from 'node:util';
 import {
   drawStrategy,
@@ -22,7 +22,8 @@ export async function driveRandomly(run: LiveRun, rules: RandomRules): Promise<v
   const possible = allFaultKinds
     .filter((kind) => limitOf(budgetOf(model, kind)) > 0)
     .flatMap((kind) => [kind, repairOf(model, kind)]);
-  // Always allow recovery from a crash: an uncaught error can crash a program even if the model has no crash faults.
+  // Always allow recovery from a crash: an uncaught error can crash a program even if the model has
+  // no crash faults.
   const always = ['deliver', 'answer', 'timeout', 'stimulus', 'tick', repairOf(model, 'crash')];
   const kinds = offerKinds.filter((kind) => always.includes(kind) || possible.includes(kind));
   const choose = drawStrategy({ ...rules, processes: ids, kinds });
@@ -54,8 +55,8 @@ export async function driveRandomly(run: LiveRun, rules: RandomRules): Promise<v
 }
 
 /**
- * The probability that a step drops a message that a server's crash has put at risk. It is high because the crash
- * itself is already rare.
+ * The probability that a step drops a message that a server's crash has put at risk. It is high
+ * because the crash itself is already rare.
  */
 const crashLossShare = 0.4;
 
@@ -68,7 +69,8 @@ function drawCrashLoss({ offers, processes }: LiveRun, { fraction }: RandomRules
 }
 
 /**
- * With probability 1/2, lets a restarted client's request overtake the requests that the client sent before its crash.
+ * With probability 1/2, lets a restarted client's request overtake the requests that the client
+ * sent before its crash.
  */
 function drawOvertaking({ network, live }: LiveRun, { fraction }: RandomRules) {
   if (!live.model.processes.some(({ server }) => server?.lateRequests)) return undefined;
@@ -77,8 +79,8 @@ function drawOvertaking({ network, live }: LiveRun, { fraction }: RandomRules) {
 }
 
 /**
- * The process that has just reached a milestone, if any: it has reported an observation or sent to several receivers.
- * See `Strategy`.
+ * The process that has just reached a milestone, if any: it has reported an observation or sent to
+ * several receivers. See `Strategy`.
  */
 function findMilestoneProcess(run: LiveRun): string | undefined {
   const last = run.steps.at(-1);
@@ -105,8 +107,8 @@ function listSpent(run: LiveRun, stimulated: readonly string[]): readonly string
 /**
  * Replays the steps of an earlier run, and skips those that are no longer possible.
  *
- * @param mayReplace - Whether a message that is no longer sent may be replaced by the newest one of its type and
- * channel.
+ * @param mayReplace - Whether a message that is no longer sent may be replaced by the newest one of
+ *   its type and channel.
  */
 export async function driveLike(run: LiveRun, steps: readonly LiveStep[], mayReplace: boolean) {
   for (const { kind, offer: wanted, amount, cut, key } of steps) {
@@ -127,7 +129,8 @@ export async function driveLike(run: LiveRun, steps: readonly LiveStep[], mayRep
 const catchUpsMax = 30;
 
 /**
- * Like {@link driveLike}, but if a step isn't possible yet, first takes the messages, calls and timers that block it.
+ * Like {@link driveLike}, but if a step isn't possible yet, first takes the messages, calls and
+ * timers that block it.
  */
 export async function driveCatchingUp(run: LiveRun, steps: readonly LiveStep[]): Promise<void> {
   let keyMax = steps.reduce((max, { key }) => Math.max(max, key), 0);
@@ -159,9 +162,9 @@ export async function driveCatchingUp(run: LiveRun, steps: readonly LiveStep[]):
 }
 
 /**
- * Encodes a run as a `path`. The path begins with the seed, an `i` if the run is interleaved, and each clock offset
- * after a `+`. Each step then has a letter for its kind, its index among the enabled steps of that kind, and its
- * `amount` and `cut`.
+ * Encodes a run as a `path`. The path begins with the seed, an `i` if the run is interleaved, and
+ * each clock offset after a `+`. Each step then has a letter for its kind, its index among the
+ * enabled steps of that kind, and its `amount` and `cut`.
  */
 export function writePath(
   { seed, isInterleaved, dateOffsetsMs = [] }: RunConditions,
@@ -178,7 +181,8 @@ export function writePath(
 const pathStep = /([a-p])(\d+)(?:\+([\d.]+))?(?:!(\d+))?/g;
 
 /**
- * Reads the result of {@link writePath}. If the code has changed since, the driver skips the steps that are gone.
+ * Reads the result of {@link writePath}. If the code has changed since, the driver skips the steps
+ * that are gone.
  *
  * @throws FaultlineError `FL108` for any other text.
  */

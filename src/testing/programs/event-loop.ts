@@ -13,7 +13,10 @@ import { realTimers } from './sandbox.ts';
 import { isDebugged } from './watchdog.ts';
 import { stepMaxMs } from './watchdog-state.ts';
 
-/** An operation that a program waits for, such as a file read. Finishing it is a separate step of the run. */
+/**
+ * An operation that a program waits for, such as a file read. Finishing it is a separate step of
+ * the run.
+ */
 export interface Pending {
   readonly label: string;
   readonly finish: () => void;
@@ -22,8 +25,8 @@ export interface Pending {
 }
 
 /**
- * The phases that Node's event loop repeats in this order. Messages and results of work arrive in `poll`, and immediates
- * run in `check`.
+ * The phases that Node's event loop repeats in this order. Messages and results of work arrive in
+ * `poll`, and immediates run in `check`.
  *
  * Source: "The Node.js Event Loop", nodejs.org.
  */
@@ -37,29 +40,41 @@ export interface ProgramTimer {
   /** The number of the event-loop phase in which the timer was last started. */
   startedIn: number;
   /**
-   * For the timer of `AbortSignal.timeout`: its signal. Holding the signal keeps the garbage collector from canceling
-   * the timer at a random moment.
+   * For the timer of `AbortSignal.timeout`: its signal. Holding the signal keeps the garbage
+   * collector from canceling the timer at a random moment.
    */
   signal?: unknown;
 }
 
-/** A step that queues this many callbacks with `setImmediate` or `process.nextTick` counts as an endless loop. */
+/**
+ * A step that queues this many callbacks with `setImmediate` or `process.nextTick` counts as an
+ * endless loop.
+ */
 const callbacksMax = 100_000;
 
 const scopeType = 'FaultlineScope';
 
-/** The timers, ticks and immediates of one program. They run in the orders that Node's event loop allows. */
+/**
+ * The timers, ticks and immediates of one program. They run in the orders that Node's event loop
+ * allows.
+ */
 export class EventLoop {
-  /** Whether the program has ever made a promise or a callback. If not, its steps needn't wait for Node's event loop. */
+  /**
+   * Whether the program has ever made a promise or a callback. If not, its steps needn't wait for
+   * Node's event loop.
+   */
   isAsync = false;
   readonly #program: SandboxedCode;
   /** The running timers, in the order in which they were started. */
   readonly #timers = new Set<ProgramTimer>();
-  /** Timers that have fired. They stay under this loop's control, because `refresh` can start them again. */
+  /**
+   * Timers that have fired. They stay under this loop's control, because `refresh` can start them
+   * again.
+   */
   readonly #fired: NodeTimer[] = [];
   /**
-   * The `process.nextTick` callbacks that the running callback has queued. Undefined outside {@link run}, where Node
-   * itself runs them at the right time.
+   * The `process.nextTick` callbacks that the running callback has queued. Undefined outside
+   * {@link run}, where Node itself runs them at the right time.
    */
   #ticks: (() => void)[] | undefined;
   #immediates: { readonly run: () => void; readonly isCleared: () => boolean }[] = [];
@@ -111,15 +126,18 @@ export class EventLoop {
     }
   }
 
-  /** Binds a callback to the current stores of `AsyncLocalStorage`, because Faultline will run it in place of Node. */
+  /**
+   * Binds a callback to the current stores of `AsyncLocalStorage`, because Faultline will run it in
+   * place of Node.
+   */
   keepStores(callback: () => void): () => void {
     const scope = new AsyncResource(scopeType, { requireManualDestroy: true });
     return () => scope.runInAsyncScope(callback);
   }
 
   /**
-   * Runs a callback of the program, and then the `process.nextTick` callbacks that it queues. Steps begin inside a
-   * promise callback, so Node would run those only after the program's promises.
+   * Runs a callback of the program, and then the `process.nextTick` callbacks that it queues. Steps
+   * begin inside a promise callback, so Node would run those only after the program's promises.
    */
   run(callback: () => void): void {
     const program = this.#program;
@@ -135,8 +153,9 @@ export class EventLoop {
   }
 
   /**
-   * The number of the current phase, if I/O that starts now can't finish in it. A poll phase collects results only
-   * once, so a follow-up request to Node's thread pool finishes in a later phase.
+   * The number of the current phase, if I/O that starts now can't finish in it. A poll phase
+   * collects results only once, so a follow-up request to Node's thread pool finishes in a later
+   * phase.
    */
   pollPhaseBefore(requestCount: 1 | 2): number | undefined {
     const isLate = this.#phase === 'poll' && (this.#isResult || requestCount > 1);
@@ -144,8 +163,8 @@ export class EventLoop {
   }
 
   /**
-   * Sets the phase in which the next callback runs. Unless an immediate is waiting, a whole iteration of the loop may
-   * have passed, so the phase gets a new number.
+   * Sets the phase in which the next callback runs. Unless an immediate is waiting, a whole
+   * iteration of the loop may have passed, so the phase gets a new number.
    */
   enterPhase(phase: Phase, isResult = false): void {
     this.#isResult = isResult;
@@ -179,7 +198,10 @@ export class EventLoop {
     return [...this.#timers].filter(({ timer }) => timer.isSet);
   }
 
-  /** The timer that can fire next: the one that is due first, unless Node would run the waiting immediates before it. */
+  /**
+   * The timer that can fire next: the one that is due first, unless Node would run the waiting
+   * immediates before it.
+   */
   nextTimer(): Readonly<ProgramTimer> | undefined {
     let next: ProgramTimer | undefined;
     for (const own of this.#timers) {
@@ -207,7 +229,10 @@ export class EventLoop {
     if (timer.repeats) this.#restart(own);
   }
 
-  /** The operations that can finish next: all waiting immediates as one operation, and each result of real I/O. */
+  /**
+   * The operations that can finish next: all waiting immediates as one operation, and each result
+   * of real I/O.
+   */
   listPending(): readonly Pending[] {
     const { results } = this.#program.work;
     if (!this.#hasImmediates()) return results;
@@ -225,7 +250,10 @@ export class EventLoop {
     this.#immediates = [];
   }
 
-  /** Resolves at the end of the step: when the program's promises and due callbacks have run, and its real work has ended. */
+  /**
+   * Resolves at the end of the step: when the program's promises and due callbacks have run, and
+   * its real work has ended.
+   */
   drain(): Promise<void> {
     const program = this.#program;
     let endsAt: number | undefined;
@@ -251,8 +279,8 @@ export class EventLoop {
   }
 
   /**
-   * Runs the next due callback, or returns false if there is none. It runs only one, because that callback's promises
-   * must settle before the next callback.
+   * Runs the next due callback, or returns false if there is none. It runs only one, because that
+   * callback's promises must settle before the next callback.
    */
   #runNextDue(): boolean {
     const program = this.#program;
@@ -271,7 +299,9 @@ export class EventLoop {
     this.#due.push(callback);
   }
 
-  /** Cancels all timers and the pending turn, so that the program neither runs nor keeps Node alive. */
+  /**
+   * Cancels all timers and the pending turn, so that the program neither runs nor keeps Node alive.
+   */
   stop(): void {
     for (const { timer } of this.#timers) timer.stop();
     for (const timer of this.#fired) timer.stop();

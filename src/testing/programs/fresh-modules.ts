@@ -24,8 +24,8 @@ const moduleParameters = 'exports, require, module, __filename, __dirname, fault
 export type LoadedModules = Map<string, { exports: unknown }>;
 
 /**
- * Evaluates modules anew for each start of a program. Each file is compiled once, to CommonJS: Node would never free the
- * copies of an ES module.
+ * Evaluates modules anew for each start of a program. Each file is compiled once, to CommonJS: Node
+ * would never free the copies of an ES module.
  */
 export class FreshModules {
   readonly #paths = new Map<string, string>();
@@ -86,8 +86,8 @@ export class FreshModules {
   }
 
   /**
-   * The imports that couldn't be resolved. They are cached because libraries try to load optional packages at each
-   * start.
+   * The imports that couldn't be resolved. They are cached because libraries try to load optional
+   * packages at each start.
    */
   readonly #unresolved = new Set<string>();
 
@@ -142,8 +142,8 @@ export class FreshModules {
 }
 
 /**
- * Matches the start of an `import()` that esbuild has compiled. The replacement has the same length, so the source map
- * stays valid.
+ * Matches the start of an `import()` that esbuild has compiled. The replacement has the same
+ * length, so the source map stays valid.
  */
 const compiledImport = /Promise\.resolve\(\)(?=\.then\(\(\) => __toESM\(require\()/g;
 
@@ -157,8 +157,8 @@ const ownRequire = createRequire(join(ownFolder, 'index.js'));
 const loadEsbuild = () => ownRequire('esbuild') as typeof Esbuild;
 
 /**
- * Looks up or computes a cache entry. The computation runs outside the program's step, so the watchdog doesn't limit
- * its time.
+ * Looks up or computes a cache entry. The computation runs outside the program's step, so the
+ * watchdog doesn't limit its time.
  */
 function prepare<Value>(cache: Map<string, Value>, key: string, make: () => Value): Value {
   return cache.getOrInsertComputed(key, () => {

@@ -1,5 +1,5 @@
-// Wraps clocks, random functions and I/O so that each program gets its own. This file loads before the user's libraries
-// and without XState, so it must not import any package, even indirectly.
+// Wraps clocks, random functions and I/O so that each program gets its own. This file loads before
+// the user's libraries and without XState, so it must not import any package, even indirectly.
 import { executionAsyncResource } from 'node:async_hooks';
 import crypto from 'node:crypto';
 import dgram from 'node:dgram';
@@ -25,7 +25,10 @@ import {
 } from '../races/schedule-clock.ts';
 import type { SandboxedCode } from './sandboxed-code.ts';
 
-/** The key under which a promise or another asynchronous resource keeps the program that has made it. */
+/**
+ * The key under which a promise or another asynchronous resource keeps the program that has made
+ * it.
+ */
 export const ownerKey = Symbol('program');
 
 /** A promise or another asynchronous resource, tagged with the program that created it. */
@@ -37,18 +40,25 @@ export interface OwnedResource {
 export const sandboxes = { count: 0 };
 
 /**
- * The program that {@link runAs} has entered. Null while code runs with the real globals, even if a program called it.
+ * The program that {@link runAs} has entered. Null while code runs with the real globals, even if a
+ * program called it.
  */
 let entered: SandboxedCode | null | undefined;
 
-/** The program whose code runs now. Undefined for the test runner's code, even in the middle of a step. */
+/**
+ * The program whose code runs now. Undefined for the test runner's code, even in the middle of a
+ * step.
+ */
 export function runningProgram(): SandboxedCode | undefined {
   if (sandboxes.count === 0 || entered === null) return undefined;
   const program = entered ?? (executionAsyncResource() as OwnedResource)[ownerKey];
   return program?.isStopped === false ? program : undefined;
 }
 
-/** Runs code, and later its promises and callbacks, as a program. With null, the code gets the real globals. */
+/**
+ * Runs code, and later its promises and callbacks, as a program. With null, the code gets the real
+ * globals.
+ */
 export function runAs<Result>(program: SandboxedCode | null, code: () => Result): Result {
   const outer = entered;
   entered = program;
@@ -60,14 +70,16 @@ export function runAs<Result>(program: SandboxedCode | null, code: () => Result)
 }
 
 /**
- * Resets the current program after the watchdog has terminated a call of {@link runAs}, which skips its `finally`
- * block.
+ * Resets the current program after the watchdog has terminated a call of {@link runAs}, which skips
+ * its `finally` block.
  */
 export function leaveProgram(): void {
   entered = undefined;
 }
 
-/** A function of Node, given by its holder and name, and the replacement that programs call instead. */
+/**
+ * A function of Node, given by its holder and name, and the replacement that programs call instead.
+ */
 export type Override = readonly [
   holder: object,
   name: string,
@@ -78,8 +90,8 @@ export type Override = readonly [
     self: unknown,
   ) => unknown,
   /**
-   * The replacement inside `expectEveryInterleaving`, which applies the schedule's clock. `real` calls the original
-   * function, by default with the caller's arguments.
+   * The replacement inside `expectEveryInterleaving`, which applies the schedule's clock. `real`
+   * calls the original function, by default with the caller's arguments.
    */
   inSchedule?: (
     clock: ScheduleClock,
@@ -90,7 +102,10 @@ export type Override = readonly [
 
 const wrappers = new WeakSet<object>();
 
-/** Wraps functions, which still work as before outside of programs. Returns a function that unwraps them. */
+/**
+ * Wraps functions, which still work as before outside of programs. Returns a function that unwraps
+ * them.
+ */
 export function wrapFunctions(overrides: readonly Override[]): () => void {
   const undo = overrides.map(wrapFunction);
   syncBuiltinESMExports();
@@ -101,8 +116,8 @@ export function wrapFunctions(overrides: readonly Override[]): () => void {
 }
 
 /**
- * Wraps one function without updating the exports of Node's ES modules. Returns a function that unwraps it, or
- * undefined if the function is missing or already wrapped.
+ * Wraps one function without updating the exports of Node's ES modules. Returns a function that
+ * unwraps it, or undefined if the function is missing or already wrapped.
  */
 export function wrapFunction([holder, name, virtual, inSchedule]: Override):
   (() => void) | undefined {
@@ -128,13 +143,15 @@ export function wrapFunction([holder, name, virtual, inSchedule]: Override):
 }
 
 /**
- * Permanently wraps the globals that libraries save in variables when they load, as in `const { now } = Date`,
- * `promisify(gzip)` or `new Map([[Date, encodeDate]])`. Call this before any library loads.
+ * Permanently wraps the globals that libraries save in variables when they load, as in
+ * `const { now } = Date`, `promisify(gzip)` or `new Map([[Date, encodeDate]])`. Call this before
+ * any library loads.
  */
 export function wrapBeforeLibraries(): void {
   wrapDateNow();
   wrapSources();
-  // Decorators may have recorded the real `Date` as the type of a field, which an ORM later compares with the global one.
+  // Decorators may have recorded the real `Date` as the type of a field, which an ORM later
+  // compares with the global one.
   if ('getMetadata' in Reflect) return;
   const original = Date;
   const { constructor } = original.prototype;
@@ -143,8 +160,8 @@ export function wrapBeforeLibraries(): void {
   // In a context of `node:vm`, as under Jest, the first assignment makes a global enumerable.
   if (property?.writable === true)
     Object.defineProperty(globalThis, 'Date', { ...property, value: Date });
-  // A fake `Date` may share its prototype with the real `Date`, which outlives the fake. In that case, undo the change
-  // to `constructor`.
+  // A fake `Date` may share its prototype with the real `Date`, which outlives the fake. In that
+  // case, undo the change to `constructor`.
   if (constructor !== original) original.prototype.constructor = constructor;
   else if (Date !== original) adaptFakeTimers(original, Date);
 }
@@ -157,13 +174,14 @@ interface RunnerGlobals {
 }
 
 /**
- * Makes the fake timers of Vitest and Jest work with the wrapped `Date`. They saved the original `Date` before any test
- * could import Faultline.
+ * Makes the fake timers of Vitest and Jest work with the wrapped `Date`. They saved the original
+ * `Date` before any test could import Faultline.
  */
 function adaptFakeTimers(original: DateConstructor, standIn: DateConstructor): void {
   const { __vitest_index__: vitest, expect = vitest?.expect } = globalThis as RunnerGlobals;
   if (vitest !== undefined) {
-    // After `setSystemTime`, Vitest puts the original back, which isn't the `constructor` of dates anymore.
+    // After `setSystemTime`, Vitest puts the original back, which isn't the `constructor` of dates
+    // anymore.
     for (const name of ['useRealTimers', 'useFakeTimers'] as const) {
       const switchTimers = vitest.vi[name];
       vitest.vi[name] = (...given) => {
@@ -189,7 +207,10 @@ export const programClock: DateClock = {
   now: () => runningProgram()?.readDate() ?? Date.now(),
 };
 
-/** Wraps the clocks, the sources of randomness, real work and `dgram.createSocket`. Returns a function that unwraps them. */
+/**
+ * Wraps the clocks, the sources of randomness, real work and `dgram.createSocket`. Returns a
+ * function that unwraps them.
+ */
 export function wrapSources(): () => void {
   const webCrypto = Object.getPrototypeOf(crypto.webcrypto) as object;
   return wrapFunctions([
@@ -298,11 +319,12 @@ function listFormatOverrides(): readonly Override[] {
 }
 
 /**
- * Overrides for Node's asynchronous functions that finish on their own, such as file I/O, compression and cryptography.
+ * Overrides for Node's asynchronous functions that finish on their own, such as file I/O,
+ * compression and cryptography.
  */
 function listWorkOverrides(): readonly Override[] {
-  // The asynchronous functions are those with a `…Sync` counterpart. Skip `glob`, because `fs.promises.glob` returns an
-  // iterator.
+  // The asynchronous functions are those with a `…Sync` counterpart. Skip `glob`, because
+  // `fs.promises.glob` returns an iterator.
   const listAsyncFunctions = (holder: object) =>
     Object.keys(holder).filter((name) => `${name}Sync` in holder && name !== 'glob');
   const subtle = Object.getPrototypeOf(crypto.webcrypto.subtle) as object;
@@ -321,7 +343,10 @@ function listWorkOverrides(): readonly Override[] {
   ];
 }
 
-/** Passes the calls of some functions to the `ProgramWork` of the program. Steps name them as `label.name`. */
+/**
+ * Passes the calls of some functions to the `ProgramWork` of the program. Steps name them as
+ * `label.name`.
+ */
 export function overrideWork(
   holder: object,
   label: string,
@@ -335,7 +360,9 @@ export function overrideWork(
   ]);
 }
 
-/** An override for a monotonic clock such as `process.uptime`, whose unit is `unitMs` milliseconds. */
+/**
+ * An override for a monotonic clock such as `process.uptime`, whose unit is `unitMs` milliseconds.
+ */
 function stopwatch(holder: object, name: string, unitMs: number): Override {
   return [
     holder,
@@ -375,7 +402,10 @@ function drawUuid(program: SandboxedCode): string {
   return digits.replace(/^(.{8})(.{4}).(.{3}).(.{3})/, '$1-$2-4$3-a$4-');
 }
 
-/** Turns a random UUID into a version 7 UUID, which starts with a timestamp. See RFC 9562, section 5.7. */
+/**
+ * Turns a random UUID into a version 7 UUID, which starts with a timestamp. See RFC 9562, section
+ * 5.7.
+ */
 function toUuidV7(dateMs: number, uuid: string): string {
   const date = Math.floor(dateMs).toString(16).padStart(12, '0');
   return `${date.slice(0, 8)}-${date.slice(8)}-7${uuid.slice(15)}`;
@@ -386,7 +416,10 @@ function drawInteger({ random }: SandboxedCode, range: unknown[]): number {
   return min + Math.floor(random.fraction() * (max - min));
 }
 
-/** An override for a random function of `crypto` that either returns its result or passes it to a callback. */
+/**
+ * An override for a random function of `crypto` that either returns its result or passes it to a
+ * callback.
+ */
 function drawingLater(
   name: string,
   draw: (program: SandboxedCode, given: unknown[]) => unknown,

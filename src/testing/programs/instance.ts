@@ -7,8 +7,8 @@ import type { Endpoint } from './datagrams.ts';
 /**
  * A program or a chart, from a start of its process to the next crash.
  *
- * A step changes nothing outside of the instance: it only lists its effects. So a crash can cut that list, and the steps
- * of an instance can be repeated without the other processes.
+ * A step changes nothing outside of the instance: it only lists its effects. So a crash can cut
+ * that list, and the steps of an instance can be repeated without the other processes.
  */
 export interface Instance {
   /** @param clockMs - The time on the process's clock, counted from the start of the run. */
@@ -32,7 +32,10 @@ export type InstanceInput =
   | { readonly kind: 'timeout'; readonly timer: RunningTimer }
   | { readonly kind: 'stimulus'; readonly event: EventData }
   | { readonly kind: 'answer'; readonly answer: Answer }
-  /** Recomputes the output without running a handler, because time has passed or a fault has begun or ended. */
+  /**
+   * Recomputes the output without running a handler, because time has passed or a fault has begun
+   * or ended.
+   */
   | { readonly kind: 'refresh' };
 
 /** The effects of a step, and the instance after it. */
@@ -40,16 +43,16 @@ export interface InstanceOutput {
   readonly effects: readonly InstanceEffect[];
   readonly thrown?: Thrown | undefined;
   /**
-   * The state that properties see. Undefined until an asynchronous start has finished, and until then most messages
-   * wait.
+   * The state that properties see. Undefined until an asynchronous start has finished, and until
+   * then most messages wait.
    */
   readonly context: Readonly<Record<string, unknown>> | undefined;
   /** The timers that can fire next. */
   readonly timers: readonly RunningTimer[];
   readonly stimuli: readonly EventData[];
   /**
-   * The pending operations that can finish next. For a program, these are its oldest `call`, its immediates and its
-   * real I/O.
+   * The pending operations that can finish next. For a program, these are its oldest `call`, its
+   * immediates and its real I/O.
    */
   readonly answers: readonly Answer[];
   /** Whether this output can become outdated without a step, so that it needs a `refresh`. */
@@ -71,12 +74,13 @@ export interface RunningTimer {
   /** When the timer is due, by the clock of its process. */
   readonly dueMs: number;
   /**
-   * Whether the role lists the timer in `failures`. Such a timer models something going wrong, so it may never fire.
+   * Whether the role lists the timer in `failures`. Such a timer models something going wrong, so
+   * it may never fire.
    */
   readonly isFailure?: boolean;
   /**
-   * Whether the timer may fire before its process's pending operations finish, even with timed timeouts. `setTimeout(…,
-   * 0)` may do that.
+   * Whether the timer may fire before its process's pending operations finish, even with timed
+   * timeouts. `setTimeout(…, 0)` may do that.
    */
   readonly isImmediate?: boolean;
 }

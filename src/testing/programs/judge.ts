@@ -22,9 +22,14 @@ interface Watched {
   readonly monitor: number;
   /** Since which step a liveness property has been waiting for its goal. */
   waitsSince: number | undefined;
-  /** Whether a liveness property has been triggered, for example because the premise of a `leadsTo` was true. */
+  /**
+   * Whether a liveness property has been triggered, for example because the premise of a `leadsTo`
+   * was true.
+   */
   isTriggered: boolean;
-  /** For a temporal formula: the names of the predicates that were true in each state of the run. */
+  /**
+   * For a temporal formula: the names of the predicates that were true in each state of the run.
+   */
   readonly truths: (readonly string[])[];
 }
 
@@ -36,14 +41,18 @@ export class RunJudge {
   isOutside = false;
   /** The properties that this run could have violated, and the goals that it has reached. */
   readonly judged = new Set<string>([errorProperty]);
-  /** The liveness properties that were still unmet when the run's final fault-free phase was abandoned as too long. */
+  /**
+   * The liveness properties that were still unmet when the run's final fault-free phase was
+   * abandoned as too long.
+   */
   undecided: readonly string[] = [];
   monitors: readonly MonitorMoment[];
   readonly budget: SearchBudget;
   /** The observations of the current step. */
   observations: EventData[] = [];
   /**
-   * Whether the protocol has a constraint, or a property that reads processes directly instead of through a monitor.
+   * Whether the protocol has a constraint, or a property that reads processes directly instead of
+   * through a monitor.
    */
   readonly readsProcesses: boolean;
   /** The states that were judged, if the run keeps them. */
@@ -184,8 +193,8 @@ export class RunJudge {
     return this.#watched.filter(({ property, truths, waitsSince, isTriggered }) => {
       if (!isTriggered || !isWanted(property)) return false;
       if (property.kind !== 'ltl') return waitsSince !== undefined;
-      // Start the cycle right after a state with the same truth values as the last state. Closing the cycle then adds
-      // no change that the run didn't have.
+      // Start the cycle right after a state with the same truth values as the last state. Closing
+      // the cycle then adds no change that the run didn't have.
       const last = truths.length - 1;
       let at = Math.max(0, last - (this.#run.steps.length - cycleStep));
       while (truths[at]!.join() !== truths[last]!.join()) at += 1;
@@ -196,8 +205,8 @@ export class RunJudge {
   /**
    * Judges liveness properties at the end of a period.
    *
-   * @param firstStep - Goals that arose after this step needn't be met yet. In a system that is never idle, some
-   * request is always pending.
+   * @param firstStep - Goals that arose after this step needn't be met yet. In a system that is
+   *   never idle, some request is always pending.
    */
   judgeLiveness(firstStep: number, isWanted = isAny): void {
     const unmet = this.listUnmet(isWanted, firstStep);

@@ -13,7 +13,10 @@ import { Supervisor } from './sandboxed-code.ts';
 /** The name of the property that an uncaught error violates. No declared property can have it. */
 export const errorProperty = 'program.noUncaughtError';
 
-/** After this many runs, the tables of interned values in charts and monitors are cleared, to limit memory. */
+/**
+ * After this many runs, the tables of interned values in charts and monitors are cleared, to limit
+ * memory.
+ */
 const runsPerTable = 100;
 
 /** What all live runs of a model share. */
@@ -29,13 +32,16 @@ export class LiveModel extends Supervisor {
   readonly #steppers = new Map<object, Stepper>();
   #runCount = 0;
 
-  /** @throws FaultlineError `FL110` for a network or timeouts that only searches over charts have. */
+  /**
+   * @throws FaultlineError `FL110` for a network or timeouts that only searches over charts have.
+   */
   constructor(model: Model, modules = new FreshModules()) {
     super();
     requireSupported(model);
     const { processes, properties, faults } = model;
     const mayThrow = processes.some(({ program }) => program?.throws === 'violation');
-    // This invariant is a placeholder that always holds: the run itself reports the violation when a program throws.
+    // This invariant is a placeholder that always holds: the run itself reports the violation when
+    // a program throws.
     const noError: Invariant = { kind: 'invariant', says: 'no program throws', holds: () => true };
     const added = mayThrow && { [errorProperty]: noError };
     this.model = { ...model, properties: { ...properties, ...added } };
@@ -56,8 +62,8 @@ export class LiveModel extends Supervisor {
   }
 
   /**
-   * Counts a new run, and periodically clears the tables of interned values. Programs keep generating new values, so
-   * the tables would grow forever.
+   * Counts a new run, and periodically clears the tables of interned values. Programs keep
+   * generating new values, so the tables would grow forever.
    */
   beginRun(): void {
     this.#runCount += 1;

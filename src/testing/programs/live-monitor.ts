@@ -30,7 +30,10 @@ export interface MonitorMoment {
   readonly phase: 0 | 1;
   /** Whether the monitor has had a transition for any observation so far. */
   readonly hasHeard: boolean;
-  /** Why a `linearizable` monitor has given up its search, if it has. It then only records the calls. */
+  /**
+   * Why a `linearizable` monitor has given up its search, if it has. It then only records the
+   * calls.
+   */
   readonly whyUnknown?: string | undefined;
 }
 
@@ -43,14 +46,17 @@ export interface SearchBudget {
   spent: number;
 }
 
-/** A linearizability search checks the test's deadline after this much work, which takes a few milliseconds. */
+/**
+ * A linearizability search checks the test's deadline after this much work, which takes a few
+ * milliseconds.
+ */
 const workPerLook = 10_000;
 
 /**
  * Takes the steps of a monitor in live runs.
  *
- * Unlike a search, it doesn't cache steps: the observations of programs hardly ever repeat, and the cache would take
- * half of a run's time.
+ * Unlike a search, it doesn't cache steps: the observations of programs hardly ever repeat, and the
+ * cache would take half of a run's time.
  */
 export class LiveMonitor {
   readonly start: MonitorMoment;
@@ -69,8 +75,8 @@ export class LiveMonitor {
   }
 
   /**
-   * The monitor's state after an observation. The monitor stops in any state tagged `violation`, even in a transient
-   * state.
+   * The monitor's state after an observation. The monitor stops in any state tagged `violation`,
+   * even in a transient state.
    */
   hear(before: MonitorMoment, event: EventData, budget: SearchBudget): MonitorMoment {
     const { id, snapshot, phase } = before;
@@ -107,8 +113,8 @@ export class LiveMonitor {
   }
 
   /**
-   * Takes the step of a `linearizable` monitor without its chart. The chart would search after each call as well as
-   * each answer, and couldn't stop at the deadline.
+   * Takes the step of a `linearizable` monitor without its chart. The chart would search after each
+   * call as well as each answer, and couldn't stop at the deadline.
    */
   #extendHistory(
     rules: HistoryRules,
@@ -147,7 +153,8 @@ export class LiveMonitor {
   }
 
   /**
-   * A fast path for an `observer` rule that only changes the monitor's context. XState would take ten times as long.
+   * A fast path for an `observer` rule that only changes the monitor's context. XState would take
+   * ten times as long.
    */
   #applyRule(snapshot: Snapshot, event: EventData): readonly Snapshot[] | undefined {
     const own = monitorRules.get(this.#chart.config);
@@ -159,7 +166,8 @@ export class LiveMonitor {
   }
 
   /**
-   * The states that the chart passes through on an event. As in a search, actions that are plain functions don't run.
+   * The states that the chart passes through on an event. As in a search, actions that are plain
+   * functions don't run.
    */
   #transition(snapshot: Snapshot, event: EventData): readonly Snapshot[] {
     const scope = scopeFor(

@@ -34,7 +34,10 @@ export interface LiveMessage extends StepOffer {
   readonly from: ProcessId;
   readonly receiver: LiveProcess;
   readonly packet: Packet;
-  /** The index of the message's FIFO queue within its channel. Undefined if the message is unordered. */
+  /**
+   * The index of the message's FIFO queue within its channel. Undefined if the message is
+   * unordered.
+   */
   readonly queue: number | undefined;
   readonly sentMs: number;
   /** The key of the step that sent the message. */
@@ -42,8 +45,8 @@ export interface LiveMessage extends StepOffer {
   /** The sender's incarnation: how often it had started when it sent the message. */
   readonly incarnation: number;
   /**
-   * The latest incarnations of other processes that the sender knew of. With these, a proxy can relay a client's
-   * restart.
+   * The latest incarnations of other processes that the sender knew of. With these, a proxy can
+   * relay a client's restart.
    */
   readonly heardIncarnations: LiveProcess['heardIncarnations'];
   /** For the reply of a server that can crash, the request that it answers. */
@@ -60,7 +63,10 @@ export interface LostInCrash {
 interface ConnectionEnd {
   /** Whether the process has got `connected`, so that it is owed a `disconnected`. */
   isNotified: boolean;
-  /** False while the process hasn't learned of this connection, and would still write to the previous connection. */
+  /**
+   * False while the process hasn't learned of this connection, and would still write to the
+   * previous connection.
+   */
   maySend: boolean;
 }
 
@@ -78,8 +84,8 @@ export class LiveNetwork {
   /** A cache of whether the partition blocks each channel. */
   #areCut: boolean[] = [];
   /**
-   * The ends of the open connections, each under the channel on which it sends. Undefined unless the network's order is
-   * `connections`.
+   * The ends of the open connections, each under the channel on which it sends. Undefined unless
+   * the network's order is `connections`.
    */
   readonly #ends: Map<number, ConnectionEnd> | undefined;
 
@@ -90,7 +96,10 @@ export class LiveNetwork {
     this.#ends = model.network.order === 'connections' ? new Map() : undefined;
   }
 
-  /** @throws FaultlineError `FL201` for an unknown receiver, `FL108` for a request that a ready-made server lacks. */
+  /**
+   * @throws FaultlineError `FL201` for an unknown receiver, `FL108` for a request that a ready-made
+   *   server lacks.
+   */
   send(sender: LiveProcess, to: ProcessId | Endpoint, packet: Packet): void {
     const { ids } = this.#run.live;
     if (typeof to !== 'string') {
@@ -119,7 +128,9 @@ export class LiveNetwork {
     else this.inFlight.push(message);
   }
 
-  /** Closes the connections of a restarting process with ready-made servers: see `connectionClosed`. */
+  /**
+   * Closes the connections of a restarting process with ready-made servers: see `connectionClosed`.
+   */
   restart(client: LiveProcess): void {
     const servers = serversOf(this.#model, client.id);
     const packet = { kind: 'message', ...connectionClosed, body: connectionClosed } as const;
@@ -131,12 +142,18 @@ export class LiveNetwork {
     ];
   }
 
-  /** The requests of restarted clients that can overtake requests sent before the crash. See `late-requests.ts`. */
+  /**
+   * The requests of restarted clients that can overtake requests sent before the crash. See
+   * `late-requests.ts`.
+   */
   listOvertaking(): readonly LiveMessage[] {
     return this.inFlight.filter((message) => this.#queueAfterOvertaking(message) !== undefined);
   }
 
-  /** Moves a request from {@link listOvertaking} ahead in its queue. Returns false for any other message. */
+  /**
+   * Moves a request from {@link listOvertaking} ahead in its queue. Returns false for any other
+   * message.
+   */
   overtake(message: LiveMessage): boolean {
     const queue = this.#queueAfterOvertaking(message);
     if (queue === undefined) return false;
@@ -157,7 +174,10 @@ export class LiveNetwork {
     });
   }
 
-  /** Resends the requests that client libraries would retry after a server crashes. See `server-crashes.ts`. */
+  /**
+   * Resends the requests that client libraries would retry after a server crashes. See
+   * `server-crashes.ts`.
+   */
   resendAfterCrash(server: LiveProcess): void {
     const resends = server.declaration.server?.connection?.resends;
     // With the order `connections`, a client hears of the crash, and reacts itself.
@@ -197,7 +217,10 @@ export class LiveNetwork {
     });
   }
 
-  /** Applies a loss from {@link listCrashLosses}: drops the message, and retries the request if the client would. */
+  /**
+   * Applies a loss from {@link listCrashLosses}: drops the message, and retries the request if the
+   * client would.
+   */
   loseInCrash({ message, loss }: LostInCrash): void {
     this.#remove(message);
     if (loss === 'lost') return;
@@ -256,16 +279,16 @@ export class LiveNetwork {
   /** The messages that can be delivered now. */
   listDeliverable(): readonly LiveMessage[] {
     /**
-     * A bit mask for each channel, of the queues whose first message has been seen. A notice such as `connected`
-     * belongs to all queues.
+     * A bit mask for each channel, of the queues whose first message has been seen. A notice such
+     * as `connected` belongs to all queues.
      */
     const seen: number[] = [];
     return this.inFlight.filter((message) => {
       const { from, receiver, channel, queue } = message;
       const { kind } = message.packet;
       if (receiver.instance === undefined || receiver.isPaused || isOverdue(receiver)) return false;
-      // A program that is still starting may wait for a reply, so queued messages and requests must not block that
-      // reply.
+      // A program that is still starting may wait for a reply, so queued messages and requests must
+      // not block that reply.
       const isStarting = receiver.output.context === undefined;
       if (isStarting && (kind === 'message' || kind === 'request')) return false;
       if (queue !== undefined) {
@@ -278,7 +301,10 @@ export class LiveNetwork {
     });
   }
 
-  /** Whether a message can overtake all messages ahead of it in its queue, because they are concurrent calls. */
+  /**
+   * Whether a message can overtake all messages ahead of it in its queue, because they are
+   * concurrent calls.
+   */
   #isConcurrentCall(message: LiveMessage): boolean {
     const { from, process: to, channel, queue } = message;
     // With the order `connections`, the program opens one connection itself.
@@ -342,7 +368,8 @@ export class LiveNetwork {
   /**
    * Closes the connections that a fault has broken, and opens those that are possible again.
    *
-   * @param started - The processes that are starting. They may send at once, like code that writes to a connecting socket.
+   * @param started - The processes that are starting. They may send at once, like code that writes
+   *   to a connecting socket.
    */
   reconnect(started: readonly LiveProcess[] = []): void {
     if (this.#ends === undefined) return;
@@ -384,7 +411,10 @@ export class LiveNetwork {
   }
 }
 
-/** Moves the copy of the request out of a reply's body, where a program would see it, into the field `request`. */
+/**
+ * Moves the copy of the request out of a reply's body, where a program would see it, into the field
+ * `request`.
+ */
 function withRequestApart(message: LiveMessage): LiveMessage {
   const { packet } = message;
   if (!isObject(packet.body) || !(requestField in packet.body)) return message;

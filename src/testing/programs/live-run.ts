@@ -37,30 +37,38 @@ export interface LiveProcess {
   output: InstanceOutput;
   /** The state that properties see. Undefined until the process's first start has finished. */
   context: InstanceOutput['context'];
-  /** The timers of the process's chart, as of its last write to disk. Some servers keep their timers across a crash. */
+  /**
+   * The timers of the process's chart, as of its last write to disk. Some servers keep their timers
+   * across a crash.
+   */
   timers?: ChartSetup['timers'];
   clockMs: number;
   isPaused: boolean;
   starts: number;
   /**
-   * The latest incarnation (number of starts) of each other process that this process has heard from, directly or
-   * through other processes.
+   * The latest incarnation (number of starts) of each other process that this process has heard
+   * from, directly or through other processes.
    */
   heardIncarnations: ReadonlyMap<ProcessId, number>;
 }
 
 /**
- * A step that a run has taken. Its `amount` and `cut` are the values that took effect, which may differ from those
- * chosen.
+ * A step that a run has taken. Its `amount` and `cut` are the values that took effect, which may
+ * differ from those chosen.
  */
 export interface LiveStep extends Pick<ChosenMove<LiveOffer>, 'kind' | 'offer'> {
-  /** Identifies the step. The key stays the same when shrinking replays the step in a shorter run. */
+  /**
+   * Identifies the step. The key stays the same when shrinking replays the step in a shorter run.
+   */
   readonly key: number;
   /** The index of the step among the enabled steps of its kind. */
   readonly index: number;
   amount: number;
   cut: number | undefined;
-  /** Set if a crash interrupted the step: all effects of the step, and those that happened before the crash. */
+  /**
+   * Set if a crash interrupted the step: all effects of the step, and those that happened before
+   * the crash.
+   */
   interrupted?: {
     readonly all: readonly InstanceEffect[];
     readonly done: readonly InstanceEffect[];
@@ -75,7 +83,10 @@ export interface RunConditions {
   readonly seed: number;
   /** Whether other steps can happen while a program waits for an immediate or for real I/O. */
   readonly isInterleaved?: boolean;
-  /** How far ahead each process's `Date` is. If given, clocks disagree, and a tick may also skip one clock. */
+  /**
+   * How far ahead each process's `Date` is. If given, clocks disagree, and a tick may also skip one
+   * clock.
+   */
   readonly dateOffsetsMs?: readonly number[] | undefined;
 }
 
@@ -87,15 +98,18 @@ export interface LiveRunOptions extends RunConditions {
   readonly isRecorded?: boolean;
   /** Whether to keep the states as properties see them. */
   readonly keepsViews?: boolean;
-  /** Once this returns false, the run abandons its final liveness phase and any search of a `linearizable` monitor. */
+  /**
+   * Once this returns false, the run abandons its final liveness phase and any search of a
+   * `linearizable` monitor.
+   */
   readonly hasTime?: (() => boolean) | undefined;
   /** A lower limit for each search of a `linearizable` monitor. */
   readonly historyWorkMax?: number | undefined;
 }
 
 /**
- * The most calls to answer while computing the context with which a crashed program would restart. If its start needs
- * more, properties see its last context.
+ * The most calls to answer while computing the context with which a crashed program would restart.
+ * If its start needs more, properties see its last context.
  */
 const recoveryCallsMax = 1000;
 
@@ -123,16 +137,24 @@ export class LiveRun {
   readonly faults: Partial<Record<FaultKind, number>> = {};
   faultCount = 0;
   offers: LiveOffers;
-  /** The true time since the start of the run. Without timed timeouts, the time of the clock that is furthest ahead. */
+  /**
+   * The true time since the start of the run. Without timed timeouts, the time of the clock that is
+   * furthest ahead.
+   */
   elapsedMs = 0;
   /** The longest delay of a timer, and the longest crash, pause or partition. */
   timerMaxMs = 0;
   outageMaxMs = 0;
   /** The uncaught errors of programs. */
   readonly errors: ({ readonly process: ProcessId } & Thrown)[] = [];
-  /** The step and time at which the calm end began: the final phase without faults, which judges liveness. */
+  /**
+   * The step and time at which the calm end began: the final phase without faults, which judges
+   * liveness.
+   */
   calm: { readonly stepCount: number; readonly elapsedMs: number } | undefined;
-  /** When each ongoing crash, pause or partition began, by process id. A partition has the key ''. */
+  /**
+   * When each ongoing crash, pause or partition began, by process id. A partition has the key ''.
+   */
   readonly #outages = new Map<string, number>();
   #stimulusMax = 0;
   #keyMax = 0;
@@ -192,10 +214,11 @@ export class LiveRun {
     if (kind === 'crash') await this.#crash(process);
     else if (input?.kind === 'start') await this.#start([process], cut);
     else if (input !== undefined) {
-      // The other processes must first see the time at which this timer fires, because a lease may have expired by
-      // then.
+      // The other processes must first see the time at which this timer fires, because a lease may
+      // have expired by then.
       if (kind === 'timeout' && this.isVolatile()) await this.#refresh(process);
-      // Await only real promises: most steps are synchronous, and an `await` adds a tenth to their cost.
+      // Await only real promises: most steps are synchronous, and an `await` adds a tenth to their
+      // cost.
       const output = process.instance!.step(input, process.clockMs);
       const isUp = this.#apply(process, 'then' in output ? await output : output, cut);
       if (!isUp) await this.#crash(process);
@@ -205,7 +228,9 @@ export class LiveRun {
     this.#endStep();
   }
 
-  /** Does the part of a step that runs no code. Returns the input for the process, if there is one. */
+  /**
+   * Does the part of a step that runs no code. Returns the input for the process, if there is one.
+   */
   #begin(step: LiveStep, process: LiveProcess): InstanceInput | undefined {
     const { kind, offer } = step;
     const message = offer as LiveMessage;
@@ -266,8 +291,8 @@ export class LiveRun {
   }
 
   /**
-   * Gives a stimulus its sequence number `n`. A replayed step keeps its number, because the program's behavior may
-   * depend on it.
+   * Gives a stimulus its sequence number `n`. A replayed step keeps its number, because the
+   * program's behavior may depend on it.
    */
   #numberStimulus(step: LiveStep): InstanceInput {
     step.amount ||= this.#stimulusMax + 1;
@@ -275,7 +300,10 @@ export class LiveRun {
     return { kind: 'stimulus', event: { type: step.offer.type, n: step.amount } };
   }
 
-  /** Randomly permutes the lists in a message whose order the sender's role leaves open with `anyOrder`, and the ties of a server's reply. */
+  /**
+   * Randomly permutes the lists in a message whose order the sender's role leaves open with
+   * `anyOrder`, and the ties of a server's reply.
+   */
   #inChosenOrder(step: LiveStep, { from, packet }: LiveMessage) {
     const { declaration } = this.findProcess(from);
     if (packet.kind === 'notice') return packet;
@@ -388,8 +416,8 @@ export class LiveRun {
   }
 
   /**
-   * Applies the effects of a step, or only some of them if a crash interrupts it. Returns whether the process is still
-   * up.
+   * Applies the effects of a step, or only some of them if a crash interrupts it. Returns whether
+   * the process is still up.
    */
   #apply(process: LiveProcess, output: InstanceOutput, cut?: number): boolean {
     const { effects: all, thrown } = output;
@@ -451,7 +479,8 @@ export class LiveRun {
     this.network.reconnect();
     this.network.resendAfterCrash(process);
     if (!this.judge.readsProcesses) return;
-    // Properties see the context with which the process would restart. A trial start shows it, and has no effects.
+    // Properties see the context with which the process would restart. A trial start shows it, and
+    // has no effects.
     const trial = this.#instantiate(process, false);
     let output = await trial.step({ kind: 'start' }, process.clockMs);
     for (let count = 0; count < recoveryCallsMax && output.context === undefined; count += 1) {
@@ -489,9 +518,9 @@ export class LiveRun {
 }
 
 /**
- * The effects of a step that happen before a crash interrupts it: a prefix of the list. In half of the cases, the
- * messages to some receivers are also lost in their send buffers. Observations are kept up to the first lost write,
- * because code often reports what it has just sent.
+ * The effects of a step that happen before a crash interrupts it: a prefix of the list. In half of
+ * the cases, the messages to some receivers are also lost in their send buffers. Observations are
+ * kept up to the first lost write, because code often reports what it has just sent.
  *
  * @param cut - Any whole number, which selects the point of the crash.
  */

@@ -49,7 +49,10 @@ export function takeSnapshot({
   };
 }
 
-/** Thrown when a property reads the context of a program before its first start has finished. That state isn't judged. */
+/**
+ * Thrown when a property reads the context of a program before its first start has finished. That
+ * state isn't judged.
+ */
 export const notStarted = new Error('The program has not started yet.');
 
 /** A message as properties see it. */
@@ -57,7 +60,10 @@ export function liveEnvelope({ packet, from, process }: LiveMessage): Envelope {
   return { ...packetEvent(packet), from, to: process };
 }
 
-/** A state of a live run, as properties see it. Its methods are fields, so that a property can destructure them. */
+/**
+ * A state of a live run, as properties see it. Its methods are fields, so that a property can
+ * destructure them.
+ */
 export class LiveView implements View {
   readonly parameters: View['parameters'];
   readonly processes: readonly ProcessView[];

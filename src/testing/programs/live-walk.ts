@@ -35,7 +35,8 @@ import { failsAlike, listCauses, shrinkLiveRun } from './shrink.ts';
 /** The options of random runs with live processes. */
 export interface LiveWalkOptions {
   /**
-   * The maximum number of steps in a run, not counting the final fault-free phase that judges liveness. Default: 300.
+   * The maximum number of steps in a run, not counting the final fault-free phase that judges
+   * liveness. Default: 300.
    */
   readonly stepsMax?: number | undefined;
   readonly faultWeight?: number | undefined;
@@ -49,16 +50,28 @@ export interface LiveWalkOptions {
   readonly repeatText: (path: string) => string;
 }
 
-/** The determinism check replays each of the first `repeatFirst` runs, and then one run in `repeatEvery`. */
+/**
+ * The determinism check replays each of the first `repeatFirst` runs, and then one run in
+ * `repeatEvery`.
+ */
 const repeatFirst = 5;
 const repeatEvery = 25;
-/** The most runs and steps to spend on reproducing a failure in a stricter model, such as one without reordering. */
+/**
+ * The most runs and steps to spend on reproducing a failure in a stricter model, such as one
+ * without reordering.
+ */
 const probeRunsMax = 1000;
 const probeStepsMax = 100_000;
-/** How often to yield to Node's event loop. With synchronous programs, the runs would otherwise never yield. */
+/**
+ * How often to yield to Node's event loop. With synchronous programs, the runs would otherwise
+ * never yield.
+ */
 const turnEveryMs = 20;
 
-/** Random runs of a model with programs or connections. The caller supplies the randomness, and decides when to stop. */
+/**
+ * Random runs of a model with programs or connections. The caller supplies the randomness, and
+ * decides when to stop.
+ */
 export class LiveWalk {
   readonly #live: LiveModel;
   readonly #options: LiveWalkOptions;
@@ -66,9 +79,15 @@ export class LiveWalk {
   readonly #failures = new Map<string, LiveRun>();
   /** The number of runs that have judged each property, or reached each goal. */
   readonly #judged = new Map<string, number>();
-  /** The liveness properties that were still unmet when a run's final fault-free phase was abandoned as too long. */
+  /**
+   * The liveness properties that were still unmet when a run's final fault-free phase was abandoned
+   * as too long.
+   */
   readonly #undecided = new Set<string>();
-  /** The `linearizable` monitors that have given up on a history, with the cause. Later runs still look for a violation. */
+  /**
+   * The `linearizable` monitors that have given up on a history, with the cause. Later runs still
+   * look for a violation.
+   */
   readonly #givenUp = new Map<string, string>();
   readonly #doubts = new Doubts();
   readonly #keys: MissingKeys;
@@ -92,7 +111,8 @@ export class LiveWalk {
   /**
    * Prepares the runs, lets `work` take them, and restores the globals.
    *
-   * @throws FaultlineError `FL22x` for a program that can't be run, and the errors of charts and properties.
+   * @throws FaultlineError `FL22x` for a program that can't be run, and the errors of charts and
+   *   properties.
    */
   static with<Result>(
     model: Model,
@@ -141,8 +161,8 @@ export class LiveWalk {
     try {
       await this.#requireRepeatable(run);
     } catch (error) {
-      // If processes share a cache of an I/O result, only the first run has a step for that I/O, so the replay differs.
-      // Retry without interleaving, where I/O has no steps.
+      // If processes share a cache of an I/O result, only the first run has a step for that I/O, so
+      // the replay differs. Retry without interleaving, where I/O has no steps.
       const mayBeCache = conditions.isInterleaved === true && this.#live.workLabels.size > 0;
       if (!mayBeCache || !(error instanceof FaultlineError) || error.code !== 'FL220') throw error;
       run = await runCalmly(this.#live, { ...options, isInterleaved: false }, drive);
@@ -156,7 +176,8 @@ export class LiveWalk {
     const { model } = this.#live;
     const { conditions, drive, stepCount } = readPath(path);
     const sought = Object.keys(model.properties).filter((name) => !declaredOf(model)[name]);
-    // Take a warm-up run without interleaving, as the first random run is, to fill the caches that all processes share.
+    // Take a warm-up run without interleaving, as the first random run is, to fill the caches that
+    // all processes share.
     if (conditions.isInterleaved === true)
       await runCalmly(this.#live, { ...conditions, isInterleaved: false, sought: [] }, drive);
     const run = await runCalmly(this.#live, { ...conditions, sought, isRecorded: true }, drive);
@@ -166,11 +187,14 @@ export class LiveWalk {
     await this.#note(run);
   }
 
-  /** Checks a sample of the runs for determinism, by replaying each program alone with the same inputs. */
+  /**
+   * Checks a sample of the runs for determinism, by replaying each program alone with the same
+   * inputs.
+   */
   async #requireRepeatable(run: LiveRun): Promise<void> {
     const number = this.#totals.walks + 1;
-    // A new kind of I/O may feed a promise that all runs share. If this run left that promise pending, later runs would
-    // wait forever.
+    // A new kind of I/O may feed a promise that all runs share. If this run left that promise
+    // pending, later runs would wait forever.
     const hasNewWork = run.live.workLabels.size > this.#workLabelCount;
     this.#workLabelCount = run.live.workLabels.size;
     const isDue = number <= repeatFirst || number % repeatEvery === 0;
@@ -237,8 +261,8 @@ export class LiveWalk {
     const goals = properties.flatMap(({ name, kind }) =>
       showsWitness(kind) ? [[name, this.#judged.get(name) ?? 0] as const] : [],
     );
-    // Report missing keys only without a violation, which matters more and also ends the runs before all keys have
-    // appeared.
+    // Report missing keys only without a violation, which matters more and also ends the runs
+    // before all keys have appeared.
     if (!this.isViolated) this.#keys.requirePossible();
     const audited = [...this.#doubts.list(), ...this.#keys.list()];
     return {
@@ -348,8 +372,8 @@ export class LiveWalk {
   }
 
   /**
-   * Reruns the test in a model where an assumption holds. Returns a note about the assumption, or no note if the same
-   * failure occurs there too.
+   * Reruns the test in a model where an assumption holds. Returns a note about the assumption, or
+   * no note if the same failure occurs there too.
    */
   async #probe(failed: LiveRun, { says, advice, stricter }: BrokenAssumption) {
     if (stricter === undefined) return [`${says} ${advice}`];

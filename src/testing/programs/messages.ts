@@ -10,23 +10,29 @@ import type { Packet } from './instance.ts';
 const depthMax = 500;
 
 const textMax = 300;
-/** Between pieces of text, only this many bytes are shown, so that a long header doesn't hide the text. */
+/**
+ * Between pieces of text, only this many bytes are shown, so that a long header doesn't hide the
+ * text.
+ */
 const hexBytesMax = 16;
 
 /** A printable character, tab or line break in UTF-8, for bytes that are read as Latin-1. */
 const character =
   /[\t\n\r -~]|[\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\xf4][\x80-\xbf]{3}/g;
 /**
- * Matches text within bytes: four printable characters, or three letters. Shorter sequences are common in random bytes.
+ * Matches text within bytes: four printable characters, or three letters. Shorter sequences are
+ * common in random bytes.
  */
 const readableRun = new RegExp(`((?:${character.source}){4,}|[A-Za-z]{3})`);
 
 type Bytes = ArrayBufferView | ArrayBuffer;
 
 /**
- * Copies data as JSON would, but keeps bytes, Maps, Sets, Dates, bigints, infinities and `undefined`.
+ * Copies data as JSON would, but keeps bytes, Maps, Sets, Dates, bigints, infinities and
+ * `undefined`.
  *
- * `structuredClone` is several times slower, refuses objects with methods, and under Jest returns objects of another realm.
+ * `structuredClone` is several times slower, refuses objects with methods, and under Jest returns
+ * objects of another realm.
  *
  * @throws TypeError for a promise, or for data that contains itself.
  */
@@ -57,8 +63,8 @@ export function copyData(value: unknown, withBytes = copyBytes, depth = 0): unkn
 }
 
 /**
- * Copies bytes, a Map, a Set, a Date, an error or an object with `toJSON`. Undefined for any other object, which is
- * copied field by field.
+ * Copies bytes, a Map, a Set, a Date, an error or an object with `toJSON`. Undefined for any other
+ * object, which is copied field by field.
  */
 function copySpecial(value: object, withBytes: typeof copyBytes, depth: number): unknown {
   const copy = <Part>(part: Part) => copyData(part, withBytes, depth) as Part;
@@ -78,20 +84,28 @@ function copyBytes(bytes: Bytes): unknown {
   return types.isDataView(bytes) ? structuredClone(bytes) : (bytes as Uint8Array).slice();
 }
 
-/** The name of a message whose role has no `typeOf`: its field `type`, also inside the text of JSON. */
+/**
+ * The name of a message whose role has no `typeOf`: its field `type`, also inside the text of JSON.
+ */
 export function findMessageType(body: unknown): string | undefined {
   if (typeof body === 'string') return /^\{"type":"([^"\\]+)"/.exec(body)?.[1];
   const type = isObject(body) ? body.type : undefined;
   return typeof type === 'string' || typeof type === 'number' ? String(type) : undefined;
 }
 
-/** Converts a packet to the event that properties see. A body that isn't a plain object goes into the field `data`. */
+/**
+ * Converts a packet to the event that properties see. A body that isn't a plain object goes into
+ * the field `data`.
+ */
 export function packetEvent({ type, body }: Packet): EventData {
   if (isPlainObject(body)) return { ...body, type };
   return body === undefined ? { type } : { type, data: body };
 }
 
-/** Data as diagrams and JSON show it: the readable parts of bytes become text, and the rest hexadecimal digits. Long texts are cut. */
+/**
+ * Data as diagrams and JSON show it: the readable parts of bytes become text, and the rest
+ * hexadecimal digits. Long texts are cut.
+ */
 export function readableData<Value>(value: Value): Value {
   const cut = (_: string, part: unknown) =>
     typeof part === 'string' && part.length > textMax ? `${part.slice(0, textMax)}…` : part;

@@ -24,17 +24,20 @@ type AbsentDoubt = Extract<Doubt, { readonly kind: 'absent name' }>;
 
 /** The number of runs in which the keys that properties read are recorded. */
 const recordedRunsMax = 5;
-/** The number of runs whose last state is kept, because a property may read a key only in a rare state. */
+/**
+ * The number of runs whose last state is kept, because a property may read a key only in a rare
+ * state.
+ */
 const lastViewsMax = 1000;
 /**
- * In each recorded run, a property is evaluated again on further states until it has read this many values. That takes
- * about 10 ms.
+ * In each recorded run, a property is evaluated again on further states until it has read this many
+ * values. That takes about 10 ms.
  */
 const readsMax = 4000;
 
 /**
- * Finds the keys that properties read, and that no state of a program and no message has had in any run. Such a property
- * compares `undefined`, and so could pass whatever the programs do.
+ * Finds the keys that properties read, and that no state of a program and no message has had in any
+ * run. Such a property compares `undefined`, and so could pass whatever the programs do.
  */
 export class MissingKeys {
   readonly #model: Model;
@@ -45,12 +48,20 @@ export class MissingKeys {
   readonly #lastViews: View[] = [];
   /** The contexts of the processes in `#lastViews`, each with its role. */
   readonly #lastContexts: (readonly [string, readonly unknown[]])[] = [];
-  /** The keys of all contexts. A property may ask every process for a key that only one role has. */
+  /**
+   * The keys of all contexts. A property may ask every process for a key that only one role has.
+   */
   readonly #contextKeys = new Set<string>();
-  /** The message types that a property asks for but no run has sent, each with the name of that property. */
+  /**
+   * The message types that a property asks for but no run has sent, each with the name of that
+   * property.
+   */
   readonly #unsent = new Map<string, string>();
   readonly #sent = new Set<string>();
-  /** For each role that has started, whether its `state` function always returns an object literal with fixed keys. */
+  /**
+   * For each role that has started, whether its `state` function always returns an object literal
+   * with fixed keys.
+   */
   readonly #listsKeys = new Map<string, boolean>();
 
   constructor(model: Model) {
@@ -85,8 +96,8 @@ export class MissingKeys {
   }
 
   /**
-   * Throws if a property reads a key that can't exist or is misspelled. Any other missing key may just appear in a
-   * rarer run.
+   * Throws if a property reads a key that can't exist or is misspelled. Any other missing key may
+   * just appear in a rarer run.
    *
    * @throws FaultlineError `FL310`.
    */
@@ -140,9 +151,10 @@ export class MissingKeys {
   }
 
   /**
-   * Evaluates the properties on the last state of each run, and checks the strings that they compare with against the
-   * strings that occurred. Returns the keys that they read but didn't find. Such a key may have existed in the middle
-   * of a run, so it is only reported if it can't exist.
+   * Evaluates the properties on the last state of each run, and checks the strings that they
+   * compare with against the strings that occurred. Returns the keys that they read but didn't
+   * find. Such a key may have existed in the middle of a run, so it is only reported if it can't
+   * exist.
    */
   #recordLastViews(): readonly AbsentDoubt[] {
     const model = this.#model;
@@ -164,8 +176,8 @@ export class MissingKeys {
   }
 
   /**
-   * Evaluates a property on a sample of steps, and records the keys that it reads. Each step is a pair of views: before
-   * and after.
+   * Evaluates a property on a sample of steps, and records the keys that it reads. Each step is a
+   * pair of views: before and after.
    */
   #recordSteps(
     name: string,
@@ -188,7 +200,8 @@ export class MissingKeys {
       return keys.record(call, ownerOf);
     };
     const call = () => {
-      // The last state has the most data, so its number of reads determines how many states fit into the budget.
+      // The last state has the most data, so its number of reads determines how many states fit
+      // into the budget.
       const stride = Math.ceil((steps.length * (1 + recordAt(steps.length - 1))) / countMax);
       for (let at = 0; at < steps.length - 1; at += stride) recordAt(at);
     };
@@ -241,7 +254,10 @@ function doubt(property: string, absent: AbsentName): AbsentDoubt {
   return { kind: 'absent name', property, absent, extent: 'runs' };
 }
 
-/** The string literals in the programs and their helpers. A rarer run may put any of these strings into a state. */
+/**
+ * The string literals in the programs and their helpers. A rarer run may put any of these strings
+ * into a state.
+ */
 function textsOfPrograms({ processes }: Model): readonly string[] {
   const functions = runFunctionsIn(processes.map(({ program }) => program));
   return [...functions, ...helpersOf(functions)]
@@ -249,7 +265,10 @@ function textsOfPrograms({ processes }: Model): readonly string[] {
     .flatMap((node) => stringIn(node) ?? []);
 }
 
-/** The states of a run by role, and its messages by the names under which a recorded view lists them. */
+/**
+ * The states of a run by role, and its messages by the names under which a recorded view lists
+ * them.
+ */
 function* listData(run: LiveRun): Iterable<[string, readonly unknown[]]> {
   for (const { setup, log } of run.programs)
     yield [setup.declaration.role, log.map(({ output }) => output.context)];
@@ -269,8 +288,8 @@ function isMessageList(name: string): boolean {
 }
 
 /**
- * Evaluates a property's predicates and also its conditions, `when` and `whenever`. A predicate may only work in states
- * where its condition is true.
+ * Evaluates a property's predicates and also its conditions, `when` and `whenever`. A predicate may
+ * only work in states where its condition is true.
  */
 function callAll(property: Property, views: readonly View[]): void {
   callAgain(() => callWithViews(property, views));

@@ -19,11 +19,17 @@ import type { LiveProcess, LiveRun } from './live-run.ts';
 export interface LiveOffer extends StepOffer, Partial<Pick<LiveMessage, 'packet' | 'cause'>> {
   readonly input?: InstanceInput;
   readonly partition?: Partition;
-  /** Set for a `drop` that a server's crash causes. Such a drop doesn't count against the fault budget. */
+  /**
+   * Set for a `drop` that a server's crash causes. Such a drop doesn't count against the fault
+   * budget.
+   */
   readonly inCrash?: LostInCrash;
 }
 
-/** Lists the steps that are possible in the current state of a run. Each kind is listed only if a strategy asks for it. */
+/**
+ * Lists the steps that are possible in the current state of a run. Each kind is listed only if a
+ * strategy asks for it.
+ */
 export class LiveOffers implements Offers<LiveOffer> {
   readonly #run: LiveRun;
   readonly #model: Model;
@@ -40,7 +46,10 @@ export class LiveOffers implements Offers<LiveOffer> {
     return offers;
   }
 
-  /** The time until the next timer that must fire, among the processes that are neither down nor paused. */
+  /**
+   * The time until the next timer that must fire, among the processes that are neither down nor
+   * paused.
+   */
   get timerWaitMs(): number {
     let waitMs = Infinity;
     for (const { output, clockMs } of this.#run.processes.filter(isAwake)) {
@@ -52,8 +61,8 @@ export class LiveOffers implements Offers<LiveOffer> {
   }
 
   /**
-   * How much time may pass on all clocks before a timer is due. With timed timeouts, pending calls and messages near
-   * their `delayMax` also hold time back.
+   * How much time may pass on all clocks before a timer is due. With timed timeouts, pending calls
+   * and messages near their `delayMax` also hold time back.
    */
   get slackMs(): number {
     return this.#findSlackMs();
@@ -94,7 +103,9 @@ export class LiveOffers implements Offers<LiveOffer> {
     );
   }
 
-  /** For how many ticks the clock of a process may now run twice as fast (1) or stand still (-1). */
+  /**
+   * For how many ticks the clock of a process may now run twice as fast (1) or stand still (-1).
+   */
   countDrift(process: LiveProcess, sign: number): number {
     const { time, faults } = this.#model;
     const { tick = 1 } = time;
@@ -140,8 +151,8 @@ export class LiveOffers implements Offers<LiveOffer> {
   }
 
   /**
-   * One possible tick for each program, in which only that program's clock stands still. Empty unless clocks may
-   * disagree.
+   * One possible tick for each program, in which only that program's clock stands still. Empty
+   * unless clocks may disagree.
    */
   #findSlowClocks(): readonly LiveOffer[] {
     const { options, processes } = this.#run;
@@ -187,8 +198,8 @@ export class LiveOffers implements Offers<LiveOffer> {
         if (isTooEarly) continue;
         offers.push({
           process: id,
-          // A program's timer has no type: only one of its timers can fire next, and the delay that would name it is
-          // often random.
+          // A program's timer has no type: only one of its timers can fire next, and the delay that
+          // would name it is often random.
           type: output.chart ? timer.name : '',
           channel: index,
           input: { kind: 'timeout', timer },
@@ -231,7 +242,10 @@ export class LiveOffers implements Offers<LiveOffer> {
   }
 }
 
-/** The {@link LiveOffer} for a step that affects all processes, such as a tick or the healing of a partition. */
+/**
+ * The {@link LiveOffer} for a step that affects all processes, such as a tick or the healing of a
+ * partition.
+ */
 export const everywhere: LiveOffer = { process: '', type: '', channel: -1 };
 
 const listPartitions = memoize((partitions: readonly Partition[]): readonly LiveOffer[] =>

@@ -48,7 +48,10 @@ export interface LoggedStep {
   readonly output: InstanceOutput;
 }
 
-/** A step with more clock reads than this, or more than `effectsMax` effects, counts as an endless loop. */
+/**
+ * A step with more clock reads than this, or more than `effectsMax` effects, counts as an endless
+ * loop.
+ */
 const clockReadsMax = 1_000_000;
 const effectsMax = 100_000;
 
@@ -61,7 +64,9 @@ const handlerKeys: Keys<ProgramHandlers> = {
   disconnected: true,
 };
 
-/** The user's code, from a start of its process to the next crash. It must run inside `inSandbox`. */
+/**
+ * The user's code, from a start of its process to the next crash. It must run inside `inSandbox`.
+ */
 export class ProgramInstance implements Instance, SandboxedCode {
   readonly setup: ProgramSetup;
   readonly id: string;
@@ -85,7 +90,10 @@ export class ProgramInstance implements Instance, SandboxedCode {
   #requestCount = 0;
   readonly #requests = new Map<string, (reply: unknown) => void>();
   readonly #calls: Pending[] = [];
-  /** The `connected` and `disconnected` notices that arrived before an asynchronous start had returned the handlers. */
+  /**
+   * The `connected` and `disconnected` notices that arrived before an asynchronous start had
+   * returned the handlers.
+   */
   readonly #early: (() => void)[] = [];
 
   constructor(setup: ProgramSetup) {
@@ -141,7 +149,10 @@ export class ProgramInstance implements Instance, SandboxedCode {
     }
   }
 
-  /** The operations that can finish in the next step. Calls finish in order, and real I/O in any order. */
+  /**
+   * The operations that can finish in the next step. Calls finish in order, and real I/O in any
+   * order.
+   */
   #listPending(): readonly Pending[] {
     const pending = this.loop.listPending();
     const [call] = this.#calls;
@@ -201,7 +212,8 @@ export class ProgramInstance implements Instance, SandboxedCode {
       countOpenSteps(-1);
     }
     if (this.error !== undefined) throw this.error;
-    // Don't warn about I/O that can't be interleaved during an asynchronous start: messages wait for the start anyway.
+    // Don't warn about I/O that can't be interleaved during an asynchronous start: messages wait
+    // for the start anyway.
     if (this.#handlers === undefined) this.work.forgetAtomic();
     this.work.endStep((site) => listUserFrames(site, this.setup.live));
     const next = this.loop.nextTimer();
@@ -230,8 +242,8 @@ export class ProgramInstance implements Instance, SandboxedCode {
   }
 
   /**
-   * Reads the program's state and enabled stimuli. After an uncaught error, the state may be inconsistent, so the
-   * previous state is returned.
+   * Reads the program's state and enabled stimuli. After an uncaught error, the state may be
+   * inconsistent, so the previous state is returned.
    */
   #inspect(): Pick<InstanceOutput, 'context' | 'stimuli'> {
     const handlers = this.#handlers;
@@ -255,8 +267,8 @@ export class ProgramInstance implements Instance, SandboxedCode {
   }
 
   /**
-   * The program's `state` function, whose source code shows which keys it returns. Undefined until the start has
-   * finished.
+   * The program's `state` function, whose source code shows which keys it returns. Undefined until
+   * the start has finished.
    */
   get stateFunction(): (() => unknown) | undefined {
     return this.#handlers && (Reflect.get(this.#handlers, 'state') ?? (() => ({})));
@@ -336,8 +348,8 @@ export class ProgramInstance implements Instance, SandboxedCode {
   }
 
   #request(to: string, message: unknown, timeoutMs = Infinity): Promise<unknown> {
-    // The id includes the seed, which differs for each start, so that a late reply can't resolve a request made after a
-    // restart.
+    // The id includes the seed, which differs for each start, so that a late reply can't resolve a
+    // request made after a restart.
     const id = `${this.setup.seed} ${this.#requestCount++}`;
     const type = this.nameMessage(message, 'request');
     this.#send(to, { kind: 'request', type, body: this.#copy('a message', message), id });
@@ -404,8 +416,8 @@ export class ProgramInstance implements Instance, SandboxedCode {
   }
 
   /**
-   * Runs code that connects the program to the test, such as `state()`. Its errors are reported as mistakes in the
-   * test, not as bugs of the program.
+   * Runs code that connects the program to the test, such as `state()`. Its errors are reported as
+   * mistakes in the test, not as bugs of the program.
    */
   #inHarness<Result>(problem: string, fix: string, code: () => Result): Result {
     try {
@@ -448,7 +460,10 @@ export class ProgramInstance implements Instance, SandboxedCode {
   }
 }
 
-/** The lines of an error's stack that are in the user's code or in a package, up to the start of the step. */
+/**
+ * The lines of an error's stack that are in the user's code or in a package, up to the start of the
+ * step.
+ */
 export function listUserFrames(error: unknown, { modules }: LiveModel): readonly string[] {
   const stack = isObject(error) && typeof error.stack === 'string' ? error.stack : '';
   const isOwn = (line: string) =>

@@ -16,7 +16,10 @@ import type { SandboxedCode } from './sandboxed-code.ts';
 
 type NodeFunction = (...given: unknown[]) => unknown;
 
-/** Asynchronous work that can't be interleaved with other steps, because Node runs its callback as soon as it ends. */
+/**
+ * Asynchronous work that can't be interleaved with other steps, because Node runs its callback as
+ * soon as it ends.
+ */
 interface AtomicWork {
   readonly kind: keyof typeof atomicNames;
   readonly site: Error;
@@ -38,45 +41,51 @@ const handleMethods = [
 ];
 
 /**
- * Promises are sampled to detect `import()`. The gap between samples grows by one after this many promises. A sample
- * takes about 10 µs.
+ * Promises are sampled to detect `import()`. The gap between samples grows by one after this many
+ * promises. A sample takes about 10 µs.
  */
 const promisesPerGap = 100;
-/** How many stack frames to read when looking for an `import()`. Most of them belong to the async hook. */
+/**
+ * How many stack frames to read when looking for an `import()`. Most of them belong to the async
+ * hook.
+ */
 const importFramesMax = 9;
 
 /**
  * The real work of one program, such as hashing or reading a file.
  *
- * Real work takes a different time in each run. So it ends within the step that starts it, and the program gets the result
- * in a step that the run chooses. That needs a wrapper around the function that starts the work. All other work stays
- * atomic: its callback runs in the same step, and the result of the test says so.
+ * Real work takes a different time in each run. So it ends within the step that starts it, and the
+ * program gets the result in a step that the run chooses. That needs a wrapper around the function
+ * that starts the work. All other work stays atomic: its callback runs in the same step, and the
+ * result of the test says so.
  */
 export class ProgramWork {
-  /** The results that the program hasn't received yet, in the order in which their work was started. */
+  /**
+   * The results that the program hasn't received yet, in the order in which their work was started.
+   */
   results: readonly Pending[] = [];
   readonly #program: SandboxedCode;
   #runningCount = 0;
   /** The running work that can't be interleaved with other steps, by async id. */
   readonly #atomic = new Map<number, AtomicWork>();
   /**
-   * The work of the current step that couldn't be interleaved, to be named in the report. Work inside a `call` is left
-   * out.
+   * The work of the current step that couldn't be interleaved, to be named in the report. Work
+   * inside a `call` is left out.
    */
   #unreported: Pick<AtomicWork, 'kind' | 'site'>[] = [];
   #openCallCount = 0;
   /** Whether the current step has been seen to call `import()`. */
   #isImporting = false;
   /**
-   * The promises of the detected `import()` calls. The async hook sees them before they are fully constructed, so
-   * {@link awaitsImport} subscribes to them later.
+   * The promises of the detected `import()` calls. The async hook sees them before they are fully
+   * constructed, so {@link awaitsImport} subscribes to them later.
    */
   readonly #imports: Promise<unknown>[] = [];
   #openImportCount = 0;
   readonly #openFiles = new Set<number | FileHandle | Dir>();
   /**
-   * Detects the end of work that can't be interleaved. The hook slows down every promise, so it is enabled only when
-   * such work starts.
+   * Detects the end of work that can't be interleaved. The hook slows down every promise, so it is
+   * enabled only when such work starts.
    */
   readonly #atomicEnds = createHook({ after: (id) => this.#endAtomic(id) });
 
@@ -120,12 +129,13 @@ export class ProgramWork {
   }
 
   /**
-   * @param begin - Starts the work outside the program. When the work ends, it calls `end` with a function that
-   * delivers the result.
+   * @param begin - Starts the work outside the program. When the work ends, it calls `end` with a
+   *   function that delivers the result.
    */
   #start(label: string, begin: (end: (deliver: () => void) => void) => unknown): unknown {
     const { loop } = this.#program;
-    // Work for loading a module gets no step: a module loads only once for all runs, so that step couldn't be replayed.
+    // Work for loading a module gets no step: a module loads only once for all runs, so that step
+    // couldn't be replayed.
     const isOnce = callers().some(({ file }) => isModuleLoader(file));
     let deliver: () => void;
     const run = loop.keepStores(() => deliver());
@@ -151,8 +161,8 @@ export class ProgramWork {
       loop.enterPhase('poll', true);
       run();
     };
-    // `readFile`, `writeFile` and `appendFile` also open and close the file, so they need more than one request to the
-    // thread pool.
+    // `readFile`, `writeFile` and `appendFile` also open and close the file, so they need more than
+    // one request to the thread pool.
     const notIn = loop.pollPhaseBefore(/^fs\.(?:read|write|append)File$/.test(label) ? 2 : 1);
     this.results = [...this.results, { label, finish, notIn }];
     this.#program.setup.live.workLabels.add(label);
@@ -165,7 +175,10 @@ export class ProgramWork {
     return this.#runningCount > 0;
   }
 
-  /** Whether an `import()` is under way. Unlike other work, it may need the program's due callbacks to go on. */
+  /**
+   * Whether an `import()` is under way. Unlike other work, it may need the program's due callbacks
+   * to go on.
+   */
   awaitsImport(): boolean {
     for (const promise of this.#imports.splice(0)) {
       const end = () => (this.#openImportCount -= 1);
@@ -175,7 +188,10 @@ export class ProgramWork {
     return this.#openImportCount > 0;
   }
 
-  /** Tracks work that was started without a wrapped function. An async hook calls this, so it must not throw. */
+  /**
+   * Tracks work that was started without a wrapped function. An async hook calls this, so it must
+   * not throw.
+   */
   adopt(id: number, kind: 'file' | 'crypto' | 'zlib', resource: object): void {
     const isPromised =
       kind === 'crypto' && callers().some(({ file, name }) => startsWebCrypto(file, name));
@@ -185,8 +201,8 @@ export class ProgramWork {
   }
 
   /**
-   * Records that the callback of unwrapped work has run. Synchronous work, such as `gzipSync`, has no callback and is
-   * never recorded.
+   * Records that the callback of unwrapped work has run. Synchronous work, such as `gzipSync`, has
+   * no callback and is never recorded.
    */
   #endAtomic(id: number): void {
     const work = this.#atomic.get(id);
@@ -196,8 +212,9 @@ export class ProgramWork {
   }
 
   /**
-   * Notes a new promise of the program. An `import()` can't be wrapped, and shows only in the stacks of its promises.
-   * So this samples the promises' stacks, and after a hit checks every promise until the step ends.
+   * Notes a new promise of the program. An `import()` can't be wrapped, and shows only in the
+   * stacks of its promises. So this samples the promises' stacks, and after a hit checks every
+   * promise until the step ends.
    */
   notePromise(promise: Promise<unknown>): void {
     const { promises } = this.#program.setup.live;
@@ -212,8 +229,8 @@ export class ProgramWork {
   }
 
   /**
-   * Runs the work of a `call`. Other steps could already happen before the call finished, so its I/O needs no
-   * interleaving or warning.
+   * Runs the work of a `call`. Other steps could already happen before the call finished, so its
+   * I/O needs no interleaving or warning.
    */
   runInCall(work: () => unknown): unknown {
     const close = () => void (this.#openCallCount -= 1);
@@ -241,7 +258,9 @@ export class ProgramWork {
     }
   }
 
-  /** Keeps the current step's work so far out of the report on work that couldn't be interleaved. */
+  /**
+   * Keeps the current step's work so far out of the report on work that couldn't be interleaved.
+   */
   forgetAtomic(): void {
     this.#unreported = [];
   }

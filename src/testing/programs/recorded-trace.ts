@@ -23,12 +23,15 @@ import { thrownText } from './repeat.ts';
 import { listCauses } from './shrink.ts';
 
 /**
- * Bounds on how many steps of a run's final fault-free phase a trace shows. It shows them up to the last state change,
- * and sums up the rest as one step in which time passes.
+ * Bounds on how many steps of a run's final fault-free phase a trace shows. It shows them up to the
+ * last state change, and sums up the rest as one step in which time passes.
  */
 const calmStepsMin = 8;
 const calmStepsMax = 40;
-/** The most observations to list for the step that sums up the rest of a run. That step can have thousands. */
+/**
+ * The most observations to list for the step that sums up the rest of a run. That step can have
+ * thousands.
+ */
 const calmObservationsMax = 20;
 
 /**
@@ -192,8 +195,9 @@ function describeErrors({ errors, live }: LiveRun): readonly string[] {
 }
 
 /**
- * Lists the observations that the monitors of the violated property have used. If the property reads no monitor, or
- * only a monitor whose calls the trace already shows, lists the observations of the last step.
+ * Lists the observations that the monitors of the violated property have used. If the property
+ * reads no monitor, or only a monitor whose calls the trace already shows, lists the observations
+ * of the last step.
  */
 function describeObservations(
   { live, snapshots, judge }: LiveRun,

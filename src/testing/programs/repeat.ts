@@ -5,19 +5,20 @@ import { readableData } from './messages.ts';
 import { ProgramInstance } from './program-instance.ts';
 
 /**
- * Repeats the steps of each program of a run alone, with the same inputs, and compares all that they do.
+ * Repeats the steps of each program of a run alone, with the same inputs, and compares all that
+ * they do.
  *
- * This exposes a real clock, real randomness, and variables that outlive a start. Unlike a repetition of the whole run, it
- * also exposes a variable through which processes talk to each other, even if each run resets it. A cache that changes no
- * result passes.
+ * This exposes a real clock, real randomness, and variables that outlive a start. Unlike a
+ * repetition of the whole run, it also exposes a variable through which processes talk to each
+ * other, even if each run resets it. A cache that changes no result passes.
  *
  * @throws FaultlineError `FL220` for the first difference.
  *
  * Cost: about that of the run.
  */
 export async function requireRepeatable(programs: readonly ProgramInstance[]): Promise<void> {
-  // Go in reverse order, so that a restarted process doesn't find the values that it left in a shared variable before
-  // its crash.
+  // Go in reverse order, so that a restarted process doesn't find the values that it left in a
+  // shared variable before its crash.
   for (const { setup, log } of programs.toReversed()) {
     let step = 0;
     const replica = new ProgramInstance({ ...setup, mayLog: false, countSteps: () => step });
@@ -48,8 +49,8 @@ function findDifference(first: InstanceOutput, second: InstanceOutput): string |
 type Fact = readonly [verb: string, value: unknown];
 
 /**
- * Formats a result for comparison as text, without stack traces. Deep equality is too strict: invalid dates are never
- * equal, and stacks differ between a run and its replay.
+ * Formats a result for comparison as text, without stack traces. Deep equality is too strict:
+ * invalid dates are never equal, and stacks differ between a run and its replay.
  */
 function factText(fact: Fact | undefined): string {
   const whole = { depth: null, maxArrayLength: null, maxStringLength: null, breakLength: Infinity };

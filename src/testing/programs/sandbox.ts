@@ -31,15 +31,15 @@ const RealDate = Date;
 let undo: readonly (() => void)[] = [];
 
 /**
- * Gives programs their own timers, clocks, random numbers and uncaught errors while `work` runs. All other code, such as
- * the test runner or a concurrent test, keeps the real ones.
+ * Gives programs their own timers, clocks, random numbers and uncaught errors while `work` runs.
+ * All other code, such as the test runner or a concurrent test, keeps the real ones.
  *
  * @throws FaultlineError `FL221` if the real timers are out of reach.
  */
 export async function inSandbox<Result>(work: () => Promise<Result>): Promise<Result> {
   const close = openSandbox();
-  // Otherwise V8 soon allocates some objects of runs in the old generation. Even as garbage, those objects keep their
-  // whole run from being freed by minor collections.
+  // Otherwise V8 soon allocates some objects of runs in the old generation. Even as garbage, those
+  // objects keep their whole run from being freed by minor collections.
   setFlagsFromString('--no-allocation-site-pretenuring');
   try {
     return await work();
@@ -104,7 +104,10 @@ function followResources(): () => void {
   return () => hook.disable();
 }
 
-/** Keeps the uncaught errors of programs from the listeners of the test runner, which would fail the whole file. */
+/**
+ * Keeps the uncaught errors of programs from the listeners of the test runner, which would fail the
+ * whole file.
+ */
 function catchErrors(): () => void {
   // Jest gives tests a copy of `process`.
   const real = runInThisContext('process') as { emit?: (...given: unknown[]) => boolean };
@@ -128,8 +131,8 @@ function catchErrors(): () => void {
 const { nextTick } = process as { readonly nextTick: (...given: never[]) => void };
 
 /**
- * Overrides that give programs Node's real timers, even if the test has faked the globals. The program's event loop
- * then decides when they fire.
+ * Overrides that give programs Node's real timers, even if the test has faked the globals. The
+ * program's event loop then decides when they fire.
  */
 function timerOverrides(): readonly Override[] {
   const names = (['Timeout', 'Interval', 'Immediate'] as const).flatMap(
@@ -149,8 +152,8 @@ function timerOverrides(): readonly Override[] {
 }
 
 /**
- * Overrides that silence a program's console, because thousands of runs would bury the result. When it may print, it
- * does so outside the sandbox, because a test runner's console needs real timers.
+ * Overrides that silence a program's console, because thousands of runs would bury the result. When
+ * it may print, it does so outside the sandbox, because a test runner's console needs real timers.
  */
 function consoleOverrides(): readonly Override[] {
   return ['log', 'info', 'debug', 'warn', 'error', 'trace', 'dir', 'table'].map((name) => [

@@ -4,13 +4,16 @@ import type { EventLoop } from './event-loop.ts';
 import type { ProgramWork } from './real-work.ts';
 import { realTimers } from './sandbox.ts';
 
-/** A user's code with its own timers, clock and random numbers: a program, or a class in a conformance test. */
+/**
+ * A user's code with its own timers, clock and random numbers: a program, or a class in a
+ * conformance test.
+ */
 export interface SandboxedCode {
   readonly setup: {
     readonly live: Supervisor;
     /**
-     * Whether immediates and the results of real I/O are separate steps. If not, they run within the step that causes
-     * them.
+     * Whether immediates and the results of real I/O are separate steps. If not, they run within
+     * the step that causes them.
      */
     readonly isInterleaved: boolean;
   };
@@ -24,11 +27,17 @@ export interface SandboxedCode {
   readonly mayLog: boolean;
   readonly clockMs: number;
   readonly isStopped: boolean;
-  /** Why the test can't go on. The code may have caught this error, so it is thrown again after the step. */
+  /**
+   * Why the test can't go on. The code may have caught this error, so it is thrown again after the
+   * step.
+   */
   readonly error: FaultlineError | undefined;
   /** Whether the code has ended with an uncaught error or an error in the test's setup. */
   readonly hasFailed: boolean;
-  /** Whether an asynchronous start waits for something that no step will bring, such as an `import()`. */
+  /**
+   * Whether an asynchronous start waits for something that no step will bring, such as an
+   * `import()`.
+   */
   isLoading(): boolean;
   noteThrown(error: unknown, isRejection?: boolean): void;
   /** The value of `Date.now()` inside the sandbox. */
@@ -45,34 +54,37 @@ export interface SandboxedCode {
 /** What all sandboxed code of one test shares. */
 export class Supervisor {
   /**
-   * The sandboxed code that hasn't been stopped. This is an array because a Set's old hash tables would keep whole runs
-   * alive until a full garbage collection.
+   * The sandboxed code that hasn't been stopped. This is an array because a Set's old hash tables
+   * would keep whole runs alive until a full garbage collection.
    */
   running: readonly SandboxedCode[] = [];
-  /** The names of the Node functions, such as `fs.readFile`, with which the code has started real I/O. */
+  /**
+   * The names of the Node functions, such as `fs.readFile`, with which the code has started real
+   * I/O.
+   */
   readonly workLabels = new Set<string>();
   /**
-   * The kinds of real work that couldn't be interleaved with other steps. Each maps to a source line that starts such
-   * work, or to ''.
+   * The kinds of real work that couldn't be interleaved with other steps. Each maps to a source
+   * line that starts such work, or to ''.
    */
   readonly atomicWork = new Map<string, string>();
   /**
-   * How many promises the code has created, and the count at which the next promise's stack is checked for an
-   * `import()`.
+   * How many promises the code has created, and the count at which the next promise's stack is
+   * checked for an `import()`.
    */
   readonly promises = { count: 0, nextSample: 0 };
   #reject: (error: Error) => void = () => undefined;
 
   /**
-   * Awaits `work`, and then stops all sandboxed code. Rejects if the watchdog terminates a step, in which case `work`
-   * never settles.
+   * Awaits `work`, and then stops all sandboxed code. Rejects if the watchdog terminates a step, in
+   * which case `work` never settles.
    */
   async supervise<Result>(work: () => Promise<Result>): Promise<Result> {
     try {
       return await new Promise((resolve, reject) => {
         this.#reject = reject;
-        // Start the work in a new turn of the event loop, so that the watchdog doesn't also terminate the callers on
-        // this stack.
+        // Start the work in a new turn of the event loop, so that the watchdog doesn't also
+        // terminate the callers on this stack.
         realTimers.setImmediate(() => void Promise.resolve().then(work).then(resolve, reject));
       });
     } finally {
@@ -80,7 +92,10 @@ export class Supervisor {
     }
   }
 
-  /** Makes {@link supervise} reject. It uses a timer, because terminating the running code discards all microtasks. */
+  /**
+   * Makes {@link supervise} reject. It uses a timer, because terminating the running code discards
+   * all microtasks.
+   */
   abandon(error: Error, onEnded: () => void): void {
     realTimers.setTimeout(() => {
       onEnded();

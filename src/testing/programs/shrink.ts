@@ -10,25 +10,34 @@ import { thrownText } from './repeat.ts';
 /** The maximum number of steps in all attempts to shrink a run. */
 const shrinkingStepsMax = 200_000;
 /**
- * Converts the work of a `linearizable` monitor to steps, for the shrinking budget: one step takes about as long as
- * this much work.
+ * Converts the work of a `linearizable` monitor to steps, for the shrinking budget: one step takes
+ * about as long as this much work.
  */
 const workPerStep = 50;
-/** If a shrunk run is still longer than this, fresh random runs are tried in search of a shorter failure. */
+/**
+ * If a shrunk run is still longer than this, fresh random runs are tried in search of a shorter
+ * failure.
+ */
 const longRunSteps = 50;
 /**
- * Shrinking also removes steps in pairs. This is the largest distance within a pair, counted in timeouts, stimuli and
- * faults.
+ * Shrinking also removes steps in pairs. This is the largest distance within a pair, counted in
+ * timeouts, stimuli and faults.
  */
 const pairDistanceMax = 8;
 
-/** The steps that lead to a run's violation. For a liveness property, the final fault-free phase is left out. */
+/**
+ * The steps that lead to a run's violation. For a liveness property, the final fault-free phase is
+ * left out.
+ */
 export function listCauses({ steps, calm, judge, live }: LiveRun): readonly LiveStep[] {
   const isLiveness = hasTrait(live.model.properties[judge.violated!], 'hasLasso');
   return isLiveness ? steps.slice(0, calm!.stepCount) : steps;
 }
 
-/** Whether two runs violate the same property. Uncaught errors must also be equal, except for their numbers. */
+/**
+ * Whether two runs violate the same property. Uncaught errors must also be equal, except for their
+ * numbers.
+ */
 export function failsAlike(one: LiveRun, other: LiveRun): boolean {
   const describe = ({ judge: { violated }, errors }: LiveRun) =>
     violated === errorProperty ? thrownText(errors.at(-1)!.error).replaceAll(/\d+/g, '') : violated;
@@ -38,9 +47,9 @@ export function failsAlike(one: LiveRun, other: LiveRun): boolean {
 /**
  * Finds a short run with the same violation.
  *
- * Removing steps soon gets stuck: in Raft, for example, even a pointless election can't be removed, because later
- * messages carry its term. So random runs also branch off from the best run, and the first shorter failure among them
- * is shrunk in turn.
+ * Removing steps soon gets stuck: in Raft, for example, even a pointless election can't be removed,
+ * because later messages carry its term. So random runs also branch off from the best run, and the
+ * first shorter failure among them is shrunk in turn.
  *
  * @param mayGoOn - Asked before each attempt.
  */

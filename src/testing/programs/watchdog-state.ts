@@ -9,13 +9,13 @@ export const watchdogFields = {
 } as const;
 
 /**
- * How long a step may compute before the watchdog terminates it. Twice this time fits into the default timeout of a
- * test.
+ * How long a step may compute before the watchdog terminates it. Twice this time fits into the
+ * default timeout of a test.
  */
 export const stepMaxMs = 2000;
 
 /**
- * The name of the global function that the watchdog calls in the paused main thread. The function returns whether to
- * terminate the running code.
+ * The name of the global function that the watchdog calls in the paused main thread. The function
+ * returns whether to terminate the running code.
  */
 export const stallHandler = 'faultline$$stalled';

@@ -1,4 +1,5 @@
-// The thread that ends a step with an endless loop. Only the inspector can reach a main thread that is busy.
+// The thread that ends a step with an endless loop. Only the inspector can reach a main thread that
+// is busy.
 import { Session } from 'node:inspector';
 import { workerData } from 'node:worker_threads';
 import { stallHandler, stepMaxMs, watchdogFields } from './watchdog-state.ts';
@@ -6,8 +7,8 @@ import { stallHandler, stepMaxMs, watchdogFields } from './watchdog-state.ts';
 const state = workerData as Int32Array;
 const pollMs = 50;
 /**
- * Reads the wall-clock time and the CPU time. A step counts as stalled only if both exceed the limit: a busy machine
- * inflates the first, and other threads inflate the second.
+ * Reads the wall-clock time and the CPU time. A step counts as stalled only if both exceed the
+ * limit: a busy machine inflates the first, and other threads inflate the second.
  */
 const readTimes = () => [performance.now(), process.cpuUsage().user / 1000];
 let last = { heartbeats: 0, times: readTimes() };

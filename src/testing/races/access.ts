@@ -1,8 +1,13 @@
-/** The data that an operation uses. The search tries conflicts first, so a wrong guess only delays a finding. */
+/**
+ * The data that an operation uses. The search tries conflicts first, so a wrong guess only delays a
+ * finding.
+ */
 export interface Access {
   /** A table, a key, a collection or a path. */
   readonly target: string;
-  /** Values, such as ids, that select rows of the target. Empty if the operation may touch any row. */
+  /**
+   * Values, such as ids, that select rows of the target. Empty if the operation may touch any row.
+   */
   readonly rows?: readonly string[];
   readonly isRead: boolean;
 }

@@ -33,19 +33,31 @@ export async function endsBefore(work: Promise<unknown>, at: number): Promise<bo
   }
 }
 
-/** Asynchronous work that ends without the scheduler's help, such as reading a file or opening a connection. */
+/**
+ * Asynchronous work that ends without the scheduler's help, such as reading a file or opening a
+ * connection.
+ */
 export interface RealWork {
   readonly name: string;
   /** `idle` work may become busy again. */
   readonly state: () => 'busy' | 'idle' | 'done';
 }
 
-/** A task that loops on `setImmediate` for this many turns is assumed to be waiting for another task. */
+/**
+ * A task that loops on `setImmediate` for this many turns is assumed to be waiting for another
+ * task.
+ */
 const spinsMax = 200;
-/** How long to wait for the work of a native addon, which may hold a resource for callbacks that never come. */
+/**
+ * How long to wait for the work of a native addon, which may hold a resource for callbacks that
+ * never come.
+ */
 const addonMs = 2000;
 
-/** Watches the asynchronous activity in this process, to detect when every task is waiting for the scheduler. */
+/**
+ * Watches the asynchronous activity in this process, to detect when every task is waiting for the
+ * scheduler.
+ */
 export class Activity {
   /** The {@link realTime} at which to stop waiting for the process to become idle. */
   endsAt = Infinity;
@@ -56,7 +68,8 @@ export class Activity {
   #immediateCount = 0;
   #wake: (() => void) | undefined;
   readonly #starts;
-  // Detects the end of real work. The hook slows down every promise, so it is enabled only while such work is running.
+  // Detects the end of real work. The hook slows down every promise, so it is enabled only while
+  // such work is running.
   readonly #ends = createHook({
     after: (id) => {
       const work = this.#work.get(id);

@@ -6,19 +6,26 @@ import { runInThisContext } from 'node:vm';
 import { ownTask, type Task } from './task.ts';
 
 /**
- * An error whose stack contains a line of the user's code. The stack is formatted only if a diagram shows that line.
+ * An error whose stack contains a line of the user's code. The stack is formatted only if a diagram
+ * shows that line.
  */
 export type CallSite = Error;
 
-/** How many stack frames to capture. An ORM can put many frames between the user's code and the database driver. */
+/**
+ * How many stack frames to capture. An ORM can put many frames between the user's code and the
+ * database driver.
+ */
 const framesMax = 50;
 
 let isRecording = false;
-/** A driver often writes from a callback, so each promise and callback keeps the call site that has led to it. */
+/**
+ * A driver often writes from a callback, so each promise and callback keeps the call site that has
+ * led to it.
+ */
 const causes = new WeakMap<object, CallSite>();
 /**
- * For each task, the call sites of the microtasks queued since its last write to a socket. postgres.js queues each
- * query in a microtask, and may write the query from an older callback.
+ * For each task, the call sites of the microtasks queued since its last write to a socket.
+ * postgres.js queues each query in a microtask, and may write the query from an older callback.
  */
 const queued = new WeakMap<Task, readonly CallSite[]>();
 const hook = createHook({
@@ -32,7 +39,8 @@ const hook = createHook({
 });
 
 /**
- * Records call sites while `work` runs. This makes every promise slow, so it is only used to rerun a failing schedule.
+ * Records call sites while `work` runs. This makes every promise slow, so it is only used to rerun
+ * a failing schedule.
  */
 export async function withCallSites<Value>(work: () => Promise<Value>): Promise<Value> {
   const { stackTraceLimit } = Error;
@@ -55,8 +63,8 @@ export function currentCallSite(): CallSite | undefined {
 }
 
 /**
- * The user's line that has led to a driver's write to a socket. Undefined if the write may carry requests from several
- * lines.
+ * The user's line that has led to a driver's write to a socket. Undefined if the write may carry
+ * requests from several lines.
  */
 export function callSiteOfWrite(): CallSite | undefined {
   const task = ownTask();
@@ -92,12 +100,17 @@ export interface Caller {
   readonly name: string;
 }
 
-/** The innermost functions on the stack, without Faultline's. It skips source maps, so it is quick. */
+/**
+ * The innermost functions on the stack, without Faultline's. It skips source maps, so it is quick.
+ */
 export function callers(countMax = framesMax): readonly Caller[] {
   return framesOf(countMax, false);
 }
 
-/** The functions that await the running asynchronous function, directly or not. It must have awaited something itself. */
+/**
+ * The functions that await the running asynchronous function, directly or not. It must have awaited
+ * something itself.
+ */
 export function awaiters(): readonly Caller[] {
   return framesOf(framesMax, true);
 }
@@ -115,7 +128,10 @@ function framesOf(countMax: number, areAsync: boolean): readonly Caller[] {
     .filter(({ file }) => file !== '' && !isOwn(file));
 }
 
-/** The file that defines a function. Undefined for a built-in or bound one. Cost: about 50 ms, to list all scripts. */
+/**
+ * The file that defines a function. Undefined for a built-in or bound one. Cost: about 50 ms, to
+ * list all scripts.
+ */
 export function definingFileOf(code: object): string | undefined {
   const urls = new Map<string, string>();
   let url: string | undefined;
@@ -137,7 +153,8 @@ export function definingFileOf(code: object): string | undefined {
 
 /** The remote object id under which an inspector session can refer to a value. */
 export function inspectorId(session: Session, value: object): string {
-  // The inspector sees only the main context, and Jest runs tests in another one. It answers before `post` returns.
+  // The inspector sees only the main context, and Jest runs tests in another one. It answers before
+  // `post` returns.
   const main = runInThisContext('globalThis') as { faultline$$inspected?: object };
   let id = '';
   main.faultline$$inspected = value;
@@ -153,7 +170,10 @@ export function isLibrary(path: string): boolean {
   return /[\\/]node_modules[\\/]|[\\/]runtime[\\/](?:client|library)\.m?js$/.test(path);
 }
 
-/** Removes Faultline's frames from an error's stack, which leaves the frames of the test and the tested code. */
+/**
+ * Removes Faultline's frames from an error's stack, which leaves the frames of the test and the
+ * tested code.
+ */
 export function hideOwnFrames(error: unknown): void {
   if (!(error instanceof Error) || error.stack === undefined) return;
   const frames = error.stack.split('\n');
@@ -178,8 +198,8 @@ const ownFolder = dirname(positionIn(ownFrame)?.path ?? '');
 const srcFolder = join(ownFolder, basename(ownFolder) === 'races' ? '../..' : '..');
 const ownFolders = [ownFolder, join(ownFolder, 'wire'), join(srcFolder, 'testing')];
 /**
- * The modules whose wrappers appear on the stack between the user's code and Node's functions, when Faultline runs from
- * source.
+ * The modules whose wrappers appear on the stack between the user's code and Node's functions, when
+ * Faultline runs from source.
  */
 const wrappers = ['base/global-wrappers.ts', 'testing/programs/globals.ts'].map((file) =>
   join(srcFolder, file),

@@ -14,7 +14,8 @@ export interface Failures {
 }
 
 /**
- * How a request is scheduled: normally, with its reply or commit delayed, with its task killed, or with its reply lost.
+ * How a request is scheduled: normally, with its reply or commit delayed, with its task killed, or
+ * with its reply lost.
  */
 export type ChoiceVariant = 'plain' | 'lateReply' | 'lateCommit' | 'kill' | 'loseReply';
 
@@ -42,16 +43,20 @@ export type ScheduleAction =
 /** An action that the scheduler can choose next, with its cost. */
 export interface Candidate {
   readonly action: ScheduleAction;
-  /** How many preemptions this choice costs. A preemption switches away from a task that could continue. */
+  /**
+   * How many preemptions this choice costs. A preemption switches away from a task that could
+   * continue.
+   */
   readonly preemptions: number;
   readonly isFailure: boolean;
   /**
-   * True for a late reply or commit that no other step could overtake. It still gets an index, so that indices stay
-   * stable although connections differ between schedules.
+   * True for a late reply or commit that no other step could overtake. It still gets an index, so
+   * that indices stay stable although connections differ between schedules.
    */
   readonly isRedundant?: boolean;
   /**
-   * If set, this candidate only decides that its task keeps running this loop, instead of yielding to the other tasks.
+   * If set, this candidate only decides that its task keeps running this loop, instead of yielding
+   * to the other tasks.
    */
   readonly loop?: Loop;
 }
@@ -70,7 +75,10 @@ export interface Situation {
   /** The timers that may fire, the next one first. */
   readonly timers: readonly TaskTimer[];
   readonly now: number;
-  /** How much earlier than its deadline a timer may fire, which simulates that the other tasks are slow. */
+  /**
+   * How much earlier than its deadline a timer may fire, which simulates that the other tasks are
+   * slow.
+   */
   readonly earlyMaxMs: number;
   /** The task that took the last step. */
   readonly last: Task | undefined;
@@ -91,8 +99,8 @@ type Step = Exclude<ScheduleAction, { kind: 'fire' }>;
 export const startLabel = '(start)';
 
 /**
- * Lists the actions that can happen next. The first candidate continues the task that took the last step, unless that
- * task is blocked or only polling.
+ * Lists the actions that can happen next. The first candidate continues the task that took the last
+ * step, unless that task is blocked or only polling.
  */
 export function listCandidates(situation: Situation): readonly Candidate[] {
   const { tasks, last, isLastLate, format } = situation;
@@ -135,8 +143,9 @@ export function listCandidates(situation: Situation): readonly Candidate[] {
 }
 
 /**
- * The candidates of one task. A task's concurrent operations seldom depend on each other, so reordering them costs a
- * preemption. Only its first operation is free, and the first that would overtake a late reply.
+ * The candidates of one task. A task's concurrent operations seldom depend on each other, so
+ * reordering them costs a preemption. Only its first operation is free, and the first that would
+ * overtake a late reply.
  * @param isFree - Whether the task may continue without a preemption.
  * @param isLate - Whether the reply or commit of the task's last request was just delayed.
  */
@@ -154,8 +163,8 @@ function taskCandidates(
 }
 
 /**
- * The candidate that lets the last task continue its loop, if the task had to yield because the loop looked like
- * polling.
+ * The candidate that lets the last task continue its loop, if the task had to yield because the
+ * loop looked like polling.
  */
 function loopCandidates(
   step: Step | undefined,
@@ -167,8 +176,8 @@ function loopCandidates(
 }
 
 /**
- * Whether the only possible request may wake a listener, a blocked request or an HTTP handler, which could then
- * overtake the request's reply.
+ * Whether the only possible request may wake a listener, a blocked request or an HTTP handler,
+ * which could then overtake the request's reply.
  */
 function mayWakeOthers([first]: readonly Candidate[], situation: Situation): boolean {
   if (first?.action.kind !== 'send') return false;
@@ -208,14 +217,15 @@ function stepsOf(task: Task, connections: readonly HeldConnection[]): readonly S
     const kind = state === 'queued' ? 'send' : state === 'uncommitted' ? 'commit' : 'reply';
     traffic.push({ kind, operation, connection, request, variant: 'plain', madeAt });
   }
-  // Sort by creation time, not by connection: a pool assigns connections differently in each schedule.
+  // Sort by creation time, not by connection: a pool assigns connections differently in each
+  // schedule.
   traffic.sort((a, b) => a.madeAt - b.madeAt || a.operation.label.localeCompare(b.operation.label));
   return [...steps, ...traffic];
 }
 
 /**
- * The timers that may fire: those that are due, or else the next timer, if all tasks are blocked or the timer is near
- * enough to fire early.
+ * The timers that may fire: those that are due, or else the next timer, if all tasks are blocked or
+ * the timer is near enough to fire early.
  */
 function timerCandidates(
   situation: Situation,
@@ -241,8 +251,8 @@ function isSoon({ dueAt, owner, node }: TaskTimer, { now, earlyMaxMs }: Situatio
 }
 
 /**
- * The variants of each request with a late reply or a late commit. They cost `lateCost` preemptions, so they add to the
- * number of schedules instead of multiplying it.
+ * The variants of each request with a late reply or a late commit. They cost `lateCost`
+ * preemptions, so they add to the number of schedules instead of multiplying it.
  */
 function lateCandidates(
   steps: readonly Candidate[],

@@ -3,8 +3,8 @@ import { types } from 'node:util';
 import { currentFormat } from './schedule-format.ts';
 
 /**
- * The built-in types that have methods but aren't clients. They are recognized by their string tag, because
- * `instanceof` fails across Jest's contexts.
+ * The built-in types that have methods but aren't clients. They are recognized by their string tag,
+ * because `instanceof` fails across Jest's contexts.
  */
 const dataTags = new Set(
   [
@@ -43,8 +43,8 @@ export function isClient(value: unknown): value is object {
 }
 
 /**
- * Whether a value is an object with user-defined fields, as opposed to a function, an array or a built-in type such as
- * `Date`.
+ * Whether a value is an object with user-defined fields, as opposed to a function, an array or a
+ * built-in type such as `Date`.
  */
 export function hasUserFields(value: unknown): value is object {
   if (typeof value !== 'object' || value === null) return false;
@@ -52,10 +52,16 @@ export function hasUserFields(value: unknown): value is object {
   return !dataTags.has(Object.prototype.toString.call(value));
 }
 
-/** The most objects that {@link hasPart} visits. It runs on every result, so it must stay cheap for large results. */
+/**
+ * The most objects that {@link hasPart} visits. It runs on every result, so it must stay cheap for
+ * large results.
+ */
 const searchedMax = 200;
 
-/** Whether a value or one of its parts passes a test. It searches breadth-first, and calls no getter. */
+/**
+ * Whether a value or one of its parts passes a test. It searches breadth-first, and calls no
+ * getter.
+ */
 export function hasPart(value: unknown, isWanted: (part: object) => boolean): boolean {
   const parts = new Set(hasProperties(value) ? [value] : []);
   for (const part of parts) {
@@ -76,7 +82,10 @@ function partsOf(value: object): Iterable<unknown> {
   );
 }
 
-/** Whether a value is a client beyond doubt. Data may have methods too, as a decimal number has, but none that is `async`. */
+/**
+ * Whether a value is a client beyond doubt. Data may have methods too, as a decimal number has, but
+ * none that is `async`.
+ */
 export function hasAsyncMethods(value: object): boolean {
   return (
     hasUserFields(value) &&
@@ -101,7 +110,10 @@ export function hasMethods(value: object): boolean {
   return methodsOf(value).next().done !== true;
 }
 
-/** The names of an object's methods, inherited ones included. A name repeats if its method is overridden. */
+/**
+ * The names of an object's methods, inherited ones included. A name repeats if its method is
+ * overridden.
+ */
 export function* methodsOf(value: object): Generator<string> {
   let part: object | null = value;
   // Stop before `Object.prototype`, whose methods every object has.
@@ -123,13 +135,19 @@ export function isClass(value: object): boolean {
   return !isEmpty || (/^[A-Z]/.test(name) && !isSpy(value));
 }
 
-/** A mock function of a test runner, such as `vi.fn()`. All of them have the same code, and most have the same name. */
+/**
+ * A mock function of a test runner, such as `vi.fn()`. All of them have the same code, and most
+ * have the same name.
+ */
 export interface Spy {
   readonly mock: { readonly calls?: readonly unknown[] } | undefined;
   readonly getMockImplementation?: () => object | undefined;
 }
 
-/** Whether a function is a mock, such as `vi.fn()`, whose name and source code say nothing about what it does. */
+/**
+ * Whether a function is a mock, such as `vi.fn()`, whose name and source code say nothing about
+ * what it does.
+ */
 export function isSpy(value: object): value is Spy {
   return Reflect.get(value, 'mock') !== undefined && currentFormat().schedulesSpies;
 }

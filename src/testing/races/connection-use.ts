@@ -16,21 +16,21 @@ interface ServerUse {
 }
 
 /**
- * Watches how tasks use connections, and reports the interleavings that a search couldn't try, for example because a
- * pool was too small.
+ * Watches how tasks use connections, and reports the interleavings that a search couldn't try, for
+ * example because a pool was too small.
  */
 export class ConnectionUse {
   readonly #uses = new Map<Server, ServerUse>();
   /**
-   * For each task that has waited for something in memory, such as a full pool: the most tasks that were running at
-   * that time.
+   * For each task that has waited for something in memory, such as a full pool: the most tasks that
+   * were running at that time.
    */
   readonly #waiters = new Map<string, number>();
   /** The ports of the HTTP servers in this process. Undefined stands for pipes. */
   readonly #ownPorts = new Set<number | undefined>();
   /**
-   * The ports of the HTTP servers that could have handled two requests at once. Each maps to whether all those requests
-   * were reads.
+   * The ports of the HTTP servers that could have handled two requests at once. Each maps to
+   * whether all those requests were reads.
    */
   readonly #contested = new Map<number | undefined, boolean>();
 
@@ -55,7 +55,8 @@ export class ConnectionUse {
   }
 
   /**
-   * Records which tasks wait in memory and which requests compete, at a point where all tasks wait for the scheduler.
+   * Records which tasks wait in memory and which requests compete, at a point where all tasks wait
+   * for the scheduler.
    */
   noteChoice({ tasks, connections, timers }: Situation, candidates: readonly Candidate[]): void {
     if (connections.length === 0) return;

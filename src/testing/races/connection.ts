@@ -25,7 +25,10 @@ export interface PendingRequest {
   readonly wire: WireRequest;
   readonly bytes: Buffer;
   origin: Origin;
-  /** The request as a step of the schedule. Undefined if the request is sent at once, without being scheduled. */
+  /**
+   * The request as a step of the schedule. Undefined if the request is sent at once, without being
+   * scheduled.
+   */
   step: RequestStep | undefined;
   /** `uncommitted` means that the statement has run, but the scheduler is delaying its commit. */
   state: 'queued' | 'sent' | 'uncommitted' | 'answered';
@@ -34,7 +37,10 @@ export interface PendingRequest {
   isLate: boolean;
   /** Whether other tasks could run between the statement's effect and its commit. */
   wasUncommitted?: boolean;
-  /** Ties the server's timeout for the request to the tasks' clock. Set when a scheduled request is sent. */
+  /**
+   * Ties the server's timeout for the request to the tasks' clock. Set when a scheduled request is
+   * sent.
+   */
   timeout?: RequestTimeout;
   /** How long the server took to reply, by the real clock. */
   durationMs?: number;
@@ -52,13 +58,15 @@ export interface RequestStep extends TaskOperation {
 export interface Server {
   /** The server's host and port, or its socket path. Empty if unknown. */
   address: string;
-  /** Whether this is an HTTP server in the test's process, which therefore sees the tasks' clock. */
+  /**
+   * Whether this is an HTTP server in the test's process, which therefore sees the tasks' clock.
+   */
   isOwn: boolean;
   /** Protocol-specific data that all sessions with this server share, such as its schema. */
   shared?: unknown;
   /**
-   * How far the tasks' clock has advanced without the server's data being aged to match, as by shortening the lifetimes
-   * of keys.
+   * How far the tasks' clock has advanced without the server's data being aged to match, as by
+   * shortening the lifetimes of keys.
    */
   lagMs: number;
   /** Counts the answered requests, each of which may have released a lock. */
@@ -67,13 +75,16 @@ export interface Server {
 
 /** What all connections of a search have in common. */
 export interface WireState {
-  /** The protocols in which a step may have triggered a notification since notifications were last collected. */
+  /**
+   * The protocols in which a step may have triggered a notification since notifications were last
+   * collected.
+   */
   readonly mayHaveNotified: Set<WireProtocol>;
   /** The names of the settings that clients change in the middle of a session. */
   readonly liveSettings: Set<string | undefined>;
   /**
-   * `passedMs` is how far the tasks' clock is ahead of the servers' clocks. `idleMs` is the part of it that leftover
-   * timers have skipped since the last request.
+   * `passedMs` is how far the tasks' clock is ahead of the servers' clocks. `idleMs` is the part of
+   * it that leftover timers have skipped since the last request.
    */
   readonly clock: () => { passedMs: number; idleMs: number };
 }
@@ -96,8 +107,8 @@ const refusalsMax = 1000;
 const refusalCounts = new WeakMap<Task, number>();
 
 /**
- * A proxy between a database driver or HTTP client and its server. It queues the driver's requests, and sends them in
- * order when the scheduler allows.
+ * A proxy between a database driver or HTTP client and its server. It queues the driver's requests,
+ * and sends them in order when the scheduler allows.
  */
 export class HeldConnection {
   readonly socket: Socket;
@@ -159,8 +170,8 @@ export class HeldConnection {
   }
 
   /**
-   * The request that the scheduler can advance now: the first in the queue, if it is a step and no request is in
-   * flight.
+   * The request that the scheduler can advance now: the first in the queue, if it is a step and no
+   * request is in flight.
    */
   get ready(): PendingRequest | undefined {
     const [first] = this.queue;
@@ -168,8 +179,8 @@ export class HeldConnection {
   }
 
   /**
-   * Whether the scheduler may borrow this connection for its own queries. Borrowing spares it a connection and a
-   * password of its own.
+   * Whether the scheduler may borrow this connection for its own queries. Borrowing spares it a
+   * connection and a password of its own.
    */
   get isIdle(): boolean {
     return (
@@ -217,12 +228,15 @@ export class HeldConnection {
     this.pump();
   }
 
-  /** Does everything that needs no choice by the scheduler, such as sending requests that aren't steps. */
+  /**
+   * Does everything that needs no choice by the scheduler, such as sending requests that aren't
+   * steps.
+   */
   pump(): void {
     this.#parse();
     const [first] = this.queue;
-    // A blocking read, such as BLPOP, mustn't delay a close: the server drops that request, and all behind it, when the
-    // connection closes.
+    // A blocking read, such as BLPOP, mustn't delay a close: the server drops that request, and all
+    // behind it, when the connection closes.
     const mayWait =
       first?.isBlocked === true || (first?.step === undefined && this.queue.length === 1);
     if (this.#awaited !== undefined && first?.wire.waitsFor === 'data' && mayWait) this.#close();
@@ -246,7 +260,10 @@ export class HeldConnection {
     finish?.();
   }
 
-  /** Moves the first request to its next state: sends it, commits it, or hands its reply to the driver. */
+  /**
+   * Moves the first request to its next state: sends it, commits it, or hands its reply to the
+   * driver.
+   */
   advance(how: { readonly commitsLate?: boolean } = {}): void {
     const [request] = this.queue;
     if (request === undefined) return;
@@ -270,7 +287,10 @@ export class HeldConnection {
     });
   }
 
-  /** Discards the reply that is being held for a killed task, so that the task gets an error instead. */
+  /**
+   * Discards the reply that is being held for a killed task, so that the task gets an error
+   * instead.
+   */
   withdrawReply(): void {
     const [request] = this.queue;
     if (request?.step?.task.state !== 'killed' || request.state === 'sent') return;
@@ -287,8 +307,8 @@ export class HeldConnection {
   }
 
   /**
-   * Treats a partly received reply as complete, and its remainder as a stream. Returns false if the protocol can't do
-   * that.
+   * Treats a partly received reply as complete, and its remainder as a stream. Returns false if the
+   * protocol can't do that.
    */
   startStream(): boolean {
     if (this.#awaited === undefined || !currentFormat().schedulesStreams) return false;
@@ -314,8 +334,8 @@ export class HeldConnection {
   }
 
   /**
-   * Ages the server's data, such as the lifetimes of keys, by the time that has passed for the tasks. Call it inside
-   * {@link borrow}.
+   * Ages the server's data, such as the lifetimes of keys, by the time that has passed for the
+   * tasks. Call it inside {@link borrow}.
    */
   async catchUp(): Promise<void> {
     const { server, session } = this;
@@ -325,7 +345,10 @@ export class HeldConnection {
     await session.passTime?.(lagMs);
   }
 
-  /** Resets the connection, like a network failure. The driver's error handlers run in the context of `task`. */
+  /**
+   * Resets the connection, like a network failure. The driver's error handlers run in the context
+   * of `task`.
+   */
   break(task: Task): void {
     const { socket } = this;
     const emit = socket.emit.bind(socket) as (...args: unknown[]) => boolean;
@@ -362,7 +385,8 @@ export class HeldConnection {
         }
         return;
       }
-      // Wait for the session's `introduce` to finish: parsing needs to know which statements are already prepared.
+      // Wait for the session's `introduce` to finish: parsing needs to know which statements are
+      // already prepared.
       if (this.isBusy && this.queue.length === 0) return;
       this.#unparsed.shift();
       this.#output = appended(this.#output, next.bytes);
@@ -384,8 +408,8 @@ export class HeldConnection {
   }
 
   /**
-   * Whether a request is a step. The settings that a driver sends when it opens a connection aren't, because only some
-   * schedules open a connection.
+   * Whether a request is a step. The settings that a driver sends when it opens a connection
+   * aren't, because only some schedules open a connection.
    */
   #isStep({ kind, setting }: WireRequest): boolean {
     const { liveSettings } = this.#owner.wireState;
@@ -464,8 +488,8 @@ export class HeldConnection {
   }
 
   /**
-   * Answers a killed task's request with an error. The task keeps running, so it can return its connections to their
-   * pool, but it can't change any data.
+   * Answers a killed task's request with an error. The task keeps running, so it can return its
+   * connections to their pool, but it can't change any data.
    */
   #refuse(request: PendingRequest): void {
     const task = request.origin.task as Task;
@@ -479,8 +503,8 @@ export class HeldConnection {
     } else {
       request.state = 'answered';
       request.reply = request.wire.isLast === undefined ? [] : [refusal];
-      // Deliver the error in a later turn: a driver doesn't expect a reply while it is still writing, or before its
-      // promises have run.
+      // Deliver the error in a later turn: a driver doesn't expect a reply while it is still
+      // writing, or before its promises have run.
       void this.borrow(
         () => setImmediate(),
         () => this.#deliver(request),
@@ -525,7 +549,8 @@ export class HeldConnection {
   }
 
   /**
-   * Passes the driver any input that doesn't answer a request: an error, a part of a stream, or the end of the stream.
+   * Passes the driver any input that doesn't answer a request: an error, a part of a stream, or the
+   * end of the stream.
    */
   #passRestToDriver(): void {
     if (this.#behind.length > 0)
@@ -562,8 +587,8 @@ function isFenced({ state, origin: { task }, wire }: PendingRequest): boolean {
 }
 
 /**
- * Whether a killed task may still send this request. Settings are allowed and undone later, because refusing them could
- * keep a `finally` block from returning the connection.
+ * Whether a killed task may still send this request. Settings are allowed and undone later, because
+ * refusing them could keep a `finally` block from returning the connection.
  */
 function isHarmless({ kind, isRollback }: WireRequest): boolean {
   return kind === 'upkeep' || kind === 'setting' || isRollback === true;

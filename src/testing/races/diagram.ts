@@ -10,7 +10,10 @@ import type { Task, TaskOperation } from './task.ts';
 /** The target width of a diagram, not counting the source locations on its right. */
 const columns = 96;
 const labelMin = 16;
-/** The most lines for a statement in a diagram. A long statement's WHERE clause gets this many lines of its own. */
+/**
+ * The most lines for a statement in a diagram. A long statement's WHERE clause gets this many lines
+ * of its own.
+ */
 const linesMax = 3;
 /** The most lines of a diagram. A longer diagram is cut in the middle. */
 const shownMax = 200;
@@ -37,8 +40,8 @@ export interface Diagram {
 /**
  * Lists what happened in a schedule.
  *
- * An operation has one row if its result came at once. Otherwise a second row shows when its caller received the
- * result.
+ * An operation has one row if its result came at once. Otherwise a second row shows when its caller
+ * received the result.
  */
 export function diagramOf(events: readonly ScheduleEvent[]): Diagram {
   const tasks = [...new Set(events.map(taskOf))].sort((one, other) => one.index - other.index);
@@ -66,7 +69,10 @@ export function diagramOf(events: readonly ScheduleEvent[]): Diagram {
   return { lanes: [...new Set(tasks.map(({ name }) => name))], rows };
 }
 
-/** Names the servers of a schedule, if it has several: by their kind, and by their address if that is needed. */
+/**
+ * Names the servers of a schedule, if it has several: by their kind, and by their address if that
+ * is needed.
+ */
 function nameServers(events: readonly ScheduleEvent[]): ReadonlyMap<Server, string> {
   const connections = events.flatMap((event) => ('connection' in event ? event.connection : []));
   const kinds = [...new Map(connections.map(({ server, protocol }) => [server, protocol.name]))];

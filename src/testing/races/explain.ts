@@ -12,9 +12,14 @@ export interface SearchExtent {
   readonly schedules: number;
   /** How many of the schedules were random. */
   readonly randomCount: number;
-  /** How many runs with overlapping requests were taken and wanted. Undefined if the test uses no sockets. */
+  /**
+   * How many runs with overlapping requests were taken and wanted. Undefined if the test uses no
+   * sockets.
+   */
   readonly freeRuns: { readonly count: number; readonly wanted: number } | undefined;
-  /** Tells the user how to give the search more time. It completes the sentence "To try more, …". */
+  /**
+   * Tells the user how to give the search more time. It completes the sentence "To try more, …".
+   */
   readonly timeFix: string;
   readonly seconds: number;
   readonly endedBy: InterleavingResult['endedBy'];
@@ -78,8 +83,8 @@ export interface Race {
   readonly failures: Failures;
   readonly notes: readonly SearchNote[];
   /**
-   * The value of the option `schedule` that repeats the failure. Undefined if the test passed when the schedule was
-   * repeated.
+   * The value of the option `schedule` that repeats the failure. Undefined if the test passed when
+   * the schedule was repeated.
    */
   readonly schedule: readonly number[] | 'free run' | undefined;
 }

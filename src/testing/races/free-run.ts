@@ -11,21 +11,28 @@ export interface FreeRunHost {
   readonly activity: Activity;
   /** Collects the events for the run's diagram. */
   readonly events: { push(action: ScheduleAction): void };
-  /** The current state of the schedule. Undefined while no step may be taken, as after the tasks have ended. */
+  /**
+   * The current state of the schedule. Undefined while no step may be taken, as after the tasks
+   * have ended.
+   */
   readonly situation: () => Situation | undefined;
   /** Starts an action without waiting for it to finish. */
   readonly take: (action: ScheduleAction) => void;
 }
 
-/** A plan for a free run: one task takes `stepCount` steps alone, and then all tasks take their steps together. */
+/**
+ * A plan for a free run: one task takes `stepCount` steps alone, and then all tasks take their
+ * steps together.
+ */
 export interface HeadStart {
   readonly taskIndex: number;
   readonly stepCount: number;
 }
 
 /**
- * Lists the head starts that line up each step of one task with each step of another, shortest first. The code after
- * those steps then overlaps, which exposes races across an `await` that isn't a step.
+ * Lists the head starts that line up each step of one task with each step of another, shortest
+ * first. The code after those steps then overlaps, which exposes races across an `await` that isn't
+ * a step.
  */
 export function listHeadStarts(actions: readonly ScheduleAction[]): readonly HeadStart[] {
   const byTask = Map.groupBy(actions, (action) => actingTask(action).index);
@@ -36,30 +43,32 @@ export function listHeadStarts(actions: readonly ScheduleAction[]): readonly Hea
 }
 
 /**
- * The total time by which timers may fire early in a run with a head start, which simulates that the other tasks are
- * slow.
+ * The total time by which timers may fire early in a run with a head start, which simulates that
+ * the other tasks are slow.
  */
 const earlyMaxMs = 1000;
 /**
- * One in this many free runs holds conflicting requests back and releases them together. The other runs delay nothing,
- * like a bare `Promise.all`.
+ * One in this many free runs holds conflicting requests back and releases them together. The other
+ * runs delay nothing, like a bare `Promise.all`.
  */
 const togetherEvery = 5;
 /**
- * After this many steps, a free run stops releasing steps at once: a task may be spinning, which keeps the other tasks'
- * timers from firing.
+ * After this many steps, a free run stops releasing steps at once: a task may be spinning, which
+ * keeps the other tasks' timers from firing.
  */
 const unheldStepsMax = 2000;
 
 /**
- * Lets the requests of tasks overlap, so that they race inside their servers. No schedule repeats such a run.
+ * Lets the requests of tasks overlap, so that they race inside their servers. No schedule repeats
+ * such a run.
  *
- * Real time passes for the tasks. When all of them wait, their clock also jumps to the next timer, unless the run sleeps for real.
+ * Real time passes for the tasks. When all of them wait, their clock also jumps to the next timer,
+ * unless the run sleeps for real.
  */
 export class FreeRun {
   /**
-   * If true, each step is released as soon as it is possible. If false, conflicting requests are held back and released
-   * together.
+   * If true, each step is released as soon as it is possible. If false, conflicting requests are
+   * held back and released together.
    */
   readonly #holdsNothing: boolean;
   readonly #known: readonly TaskOperation[];
@@ -78,7 +87,8 @@ export class FreeRun {
   /**
    * @param index - The index of this run among the search's free runs.
    * @param known - The operations of an earlier schedule, used to predict which requests conflict.
-   * @param sleepsUntil - Until this real time, the run really waits for timers instead of skipping ahead.
+   * @param sleepsUntil - Until this real time, the run really waits for timers instead of skipping
+   *   ahead.
    */
   constructor(
     index: number,
@@ -110,8 +120,8 @@ export class FreeRun {
   }
 
   /**
-   * If the next action is a timer, really sleeps until it is due or something else happens. Returns false if there is
-   * no need or no time to sleep.
+   * If the next action is a timer, really sleeps until it is due or something else happens. Returns
+   * false if there is no need or no time to sleep.
    */
   async sleepBefore([first]: readonly Candidate[]): Promise<boolean> {
     if (first?.action.kind !== 'fire') return false;
@@ -126,7 +136,10 @@ export class FreeRun {
     for (const step of this.#chosen(candidates)) this.#take(step);
   }
 
-  /** Reacts to any activity by releasing the steps that it has enabled, before the next turn of the event loop. */
+  /**
+   * Reacts to any activity by releasing the steps that it has enabled, before the next turn of the
+   * event loop.
+   */
   readonly #onActivity = (): void => {
     if (this.#isReleasing) return;
     this.#isReleasing = true;
@@ -161,7 +174,8 @@ export class FreeRun {
         this.#earlyMs + earlyMs(action) <= earlyMaxMs &&
         !steps.some((step) => actingTask(step) === action.timer.task),
     );
-    // With servers, don't fire a timer together with a step: a server's data must be aged before the next request.
+    // With servers, don't fire a timer together with a step: a server's data must be aged before
+    // the next request.
     const all = waking === undefined || connections.length > 0 ? steps : [waking.action, ...steps];
     const own = all.filter((step) => actingTask(step).index === taskIndex);
     const chosen = this.#roundCount < stepCount && own.length > 0 ? own : all;
@@ -185,7 +199,8 @@ export class FreeRun {
     const situation = this.#host?.situation();
     if (situation === undefined) return;
     for (const step of plainSteps(listCandidates(situation))) {
-      // Hold back a polling task. It would block the event loop, or keep the clock from jumping to the next timer.
+      // Hold back a polling task. It would block the event loop, or keep the clock from jumping to
+      // the next timer.
       const mustWait = step.kind === 'begin' || (step.kind === 'send' && situation.timers[0]);
       if (mustWait && actingTask(step).isPolling) continue;
       this.#stepCount += 1;
@@ -195,7 +210,8 @@ export class FreeRun {
   }
 
   #take(action: ScheduleAction): void {
-    // The call may have become disabled: another task may have taken the message that it was to receive.
+    // The call may have become disabled: another task may have taken the message that it was to
+    // receive.
     if (action.kind === 'begin' && action.operation.call.isEnabled?.() === false) return;
     this.#host?.take(action);
     if (action.kind === 'send') this.#inFlight.add(action);
@@ -211,7 +227,10 @@ export class FreeRun {
     }
   }
 
-  /** Sets a real timeout that fires the tasks' next timer when it is due, even if requests are in flight. */
+  /**
+   * Sets a real timeout that fires the tasks' next timer when it is due, even if requests are in
+   * flight.
+   */
   #setAlarm({ timers, now }: Situation): void {
     const timer = timers.find(({ owner }) => owner !== 'driver');
     const at = timer && realTime() + timer.dueAt - now;
@@ -223,7 +242,8 @@ export class FreeRun {
       this.#alarm = undefined;
       const later = this.#host?.situation();
       const isDue = later?.timers.includes(timer) === true && timer.dueAt <= later.now;
-      // As in a schedule, don't fire a timer while real work such as hashing or file I/O is running.
+      // As in a schedule, don't fire a timer while real work such as hashing or file I/O is
+      // running.
       if (isDue && this.#host?.activity.pendingWork() === undefined)
         this.#take({ kind: 'fire', timer });
       this.#onActivity();
@@ -232,7 +252,10 @@ export class FreeRun {
   }
 }
 
-/** The candidates that aren't timers, failures or late variants. The task that has waited longest comes first. */
+/**
+ * The candidates that aren't timers, failures or late variants. The task that has waited longest
+ * comes first.
+ */
 function plainSteps(candidates: readonly Candidate[]): readonly ScheduleAction[] {
   const steps = candidates.flatMap(({ action, loop }) => {
     const isVariant = 'variant' in action && action.variant !== 'plain';

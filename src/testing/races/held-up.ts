@@ -1,5 +1,5 @@
-// Finds things that the scheduler holds up although they would have happened in a normal run, and words the notes about
-// them.
+// Finds things that the scheduler holds up although they would have happened in a normal run, and
+// words the notes about them.
 import type { HeldConnection } from './connection.ts';
 import { httpProtocol } from './wire/http.ts';
 import { streamedRequest, timeoutOfDriver } from './wire/wire-notes.ts';
@@ -7,8 +7,8 @@ import type { VirtualTime } from './timers.ts';
 import { earlyCall, type SearchNote } from './notes.ts';
 
 /**
- * Notes on HTTP requests that are only partly written. The scheduler holds a request until it is complete, so the
- * server hasn't seen its start.
+ * Notes on HTTP requests that are only partly written. The scheduler holds a request until it is
+ * complete, so the server hasn't seen its start.
  */
 export function unsentParts(connections: readonly HeldConnection[]): readonly SearchNote[] {
   return connections.flatMap(({ protocol, partWriter: task, socket }) =>
@@ -19,8 +19,8 @@ export function unsentParts(connections: readonly HeldConnection[]): readonly Se
 }
 
 /**
- * Notes on requests that the test sent before its tasks and didn't await. Blocking reads are exempt, because they only
- * react to the tasks.
+ * Notes on requests that the test sent before its tasks and didn't await. Blocking reads are
+ * exempt, because they only react to the tasks.
  */
 export function earlyRequests(connections: readonly HeldConnection[]): readonly SearchNote[] {
   return connections

@@ -3,7 +3,10 @@ import { changedText, rowsText, sqlAccess } from './wire/sql.ts';
 import { brief } from './wire/wire-protocol.ts';
 import type { Access } from './access.ts';
 
-/** Names a call by what a reader recognizes: the statement of a query, or the method and its arguments. */
+/**
+ * Names a call by what a reader recognizes: the statement of a query, or the method and its
+ * arguments.
+ */
 export function describeCall(
   name: string,
   args: readonly unknown[],

@@ -14,13 +14,13 @@ const sendChannels = ['undici:client:sendHeaders', 'http.client.request.start'];
 const responseChannel = 'http.client.response.finish';
 
 /**
- * Detects HTTP requests that a mock answers without a socket. Calls of a mocked `fetch` become steps. Other mocked
- * requests get a note in the result.
+ * Detects HTTP requests that a mock answers without a socket. Calls of a mocked `fetch` become
+ * steps. Other mocked requests get a note in the result.
  */
 export class MockedHttp {
   /**
-   * Whether a call of `fetch` turned out to be mocked after it had already run unscheduled. The schedule must then be
-   * repeated.
+   * Whether a call of `fetch` turned out to be mocked after it had already run unscheduled. The
+   * schedule must then be repeated.
    */
   hasLearned = false;
   readonly #sockets: Sockets;
@@ -29,7 +29,10 @@ export class MockedHttp {
   #sentCount = 0;
   /** The global `fetch` of the last schedule. */
   #latest: (typeof fetch & Partial<Spy>) | undefined;
-  /** Whether the running call of `fetch` went through the global variable, and not through a saved reference. */
+  /**
+   * Whether the running call of `fetch` went through the global variable, and not through a saved
+   * reference.
+   */
   #isWatched = false;
   #restore: (() => void) | undefined;
 
@@ -46,7 +49,10 @@ export class MockedHttp {
     unsubscribe(responseChannel, this.#onResponse);
   }
 
-  /** Watches the global `fetch`. A test may replace it in each schedule, so this is done when the tasks begin. */
+  /**
+   * Watches the global `fetch`. A test may replace it in each schedule, so this is done when the
+   * tasks begin.
+   */
   watchFetch(): void {
     const original = globalThis.fetch as typeof fetch | undefined;
     if (original === undefined || this.#restore !== undefined) return;
@@ -68,8 +74,8 @@ export class MockedHttp {
   }
 
   /**
-   * Whether the global `fetch` of the last schedule may be a mock. Proxies don't count, because the inspector can't set
-   * a breakpoint on them.
+   * Whether the global `fetch` of the last schedule may be a mock. Proxies don't count, because the
+   * inspector can't set a breakpoint on them.
    */
   get isReplaced(): boolean {
     const latest = this.#latest;
@@ -78,8 +84,8 @@ export class MockedHttp {
   }
 
   /**
-   * Watches whether a task calls the mock of `fetch` through a saved reference, so that the call is no step. Returns a
-   * function that ends the watch.
+   * Watches whether a task calls the mock of `fetch` through a saved reference, so that the call is
+   * no step. Returns a function that ends the watch.
    */
   readonly watchSavedFetch = (note: (note: SearchNote) => void): (() => void) => {
     let saved: { readonly task: string; readonly sentCount: number } | undefined;
@@ -89,8 +95,8 @@ export class MockedHttp {
       if (task === undefined || this.#isWatched) return;
       const call = { task: task.name, sentCount: this.#sentCount };
       const before = countCalls();
-      // All spies share their code, so the breakpoint hits for any spy. Check that the call count of this one has
-      // changed.
+      // All spies share their code, so the breakpoint hits for any spy. Check that the call count
+      // of this one has changed.
       queueMicrotask(() => {
         if (before === undefined || before !== countCalls()) saved ??= call;
       });
@@ -98,7 +104,8 @@ export class MockedHttp {
     const end = watchCalls([this.#latest!], noteCall);
     return () => {
       end();
-      // If a request reached a socket, the function wasn't a mock but a wrapper, as monitoring tools install.
+      // If a request reached a socket, the function wasn't a mock but a wrapper, as monitoring
+      // tools install.
       if (saved?.sentCount === this.#sentCount) note(savedMock(saved.task));
     };
   };

@@ -1,4 +1,5 @@
-// Everything that the scheduler uses of Node and that Node doesn't document. Any version of Node may change it.
+// Everything that the scheduler uses of Node and that Node doesn't document. Any version of Node
+// may change it.
 import * as asyncHooks from 'node:async_hooks';
 import { Socket } from 'node:net';
 import { clearTimeout, setTimeout } from 'node:timers';
@@ -28,12 +29,15 @@ export interface Destination {
 }
 
 /**
- * Callbacks for the traffic of all sockets, in plain text even with TLS. A handler returns true to intercept the
- * operation, so that Node doesn't perform it.
+ * Callbacks for the traffic of all sockets, in plain text even with TLS. A handler returns true to
+ * intercept the operation, so that Node doesn't perform it.
  */
 export interface SocketHandlers {
   readonly connect: (socket: Socket, destination: Destination) => void;
-  /** Called when a socket closes. Unlike an event listener, this callback can't be removed by a driver. */
+  /**
+   * Called when a socket closes. Unlike an event listener, this callback can't be removed by a
+   * driver.
+   */
   readonly close: (socket: Socket) => void;
   readonly write: (socket: Socket, bytes: Buffer) => boolean;
   /** @param finish - Closes the writing side. */
@@ -43,12 +47,12 @@ export interface SocketHandlers {
 }
 
 /**
- * Routes the traffic of all sockets, including those already open, through the handlers. Returns a function that
- * removes the hooks.
+ * Routes the traffic of all sockets, including those already open, through the handlers. Returns a
+ * function that removes the hooks.
  */
 export function hookSockets(handlers: SocketHandlers): () => void {
-  // Read `connect` now, because a mock may have replaced it. Bypassing the mock would send its requests to the real
-  // server.
+  // Read `connect` now, because a mock may have replaced it. Bypassing the mock would send its
+  // requests to the real server.
   const { connect } = prototype;
   let isHooked = true;
   const hooks: SocketMethods = {
@@ -100,7 +104,10 @@ function bytesOf({ chunk, encoding }: Chunk): Buffer {
 
 /** Direct access to a socket's output and input, bypassing the hooks of {@link hookSockets}. */
 export interface RawSocket {
-  /** Sends bytes to the server. Wait for one write before the next: TLS aborts the process otherwise. */
+  /**
+   * Sends bytes to the server. Wait for one write before the next: TLS aborts the process
+   * otherwise.
+   */
   readonly send: (bytes: Buffer) => Promise<void>;
   /** Hands bytes to the driver, or the end of the stream. */
   readonly give: (bytes: Buffer | null) => void;
@@ -110,7 +117,8 @@ export interface RawSocket {
 /**
  * Gives direct access to a socket, bypassing the hooks.
  *
- * @param read - Gets the input of a socket with the option `onread`, which bypasses {@link SocketHandlers.read}.
+ * @param read - Gets the input of a socket with the option `onread`, which bypasses
+ *   {@link SocketHandlers.read}.
  */
 export function rawSocket(socket: Socket, read: (bytes: Buffer) => void): RawSocket {
   type OnRead = (length: number, bytes: Buffer) => unknown;
@@ -202,8 +210,8 @@ export function resourceKind(type: string, resource: object): ResourceKind {
 }
 
 /**
- * Whether an async resource whose callback hasn't run is really doing work. A synchronous crypto job has no callback,
- * and a zlib stream may be idle.
+ * Whether an async resource whose callback hasn't run is really doing work. A synchronous crypto
+ * job has no callback, and a zlib stream may be idle.
  */
 export function isAtWork(kind: ResourceKind, resource: object): boolean {
   const { ondone, buffer } = resource as { ondone?: unknown; buffer?: unknown };
@@ -212,16 +220,16 @@ export function isAtWork(kind: ResourceKind, resource: object): boolean {
 }
 
 /**
- * Whether a file is one of Node's timer modules, which appear on the stack between a new timer and the code that set
- * it.
+ * Whether a file is one of Node's timer modules, which appear on the stack between a new timer and
+ * the code that set it.
  */
 export function isTimerModule(file: string): boolean {
   return /^node:(?:internal\/)?(?:timers|async_hooks|abort_controller)/.test(file);
 }
 
 /**
- * Whether a stack frame is the function of Node that starts a job of `crypto.subtle`. Such a job has a promise instead
- * of a callback.
+ * Whether a stack frame is the function of Node that starts a job of `crypto.subtle`. Such a job
+ * has a promise instead of a callback.
  */
 export function startsWebCrypto(file: string, name: string): boolean {
   return file === 'node:internal/crypto/util' && name === 'jobPromise';
@@ -239,8 +247,9 @@ export function changesFiles(file: string, name: string): boolean {
 }
 
 /**
- * The native functions through which `node:fs` changes files, each with a test of its arguments. Node looks them up for each
- * call, so a wrapper also sees the calls of a function that a module has saved.
+ * The native functions through which `node:fs` changes files, each with a test of its arguments.
+ * Node looks them up for each call, so a wrapper also sees the calls of a function that a module
+ * has saved.
  */
 export function fileChangers(): readonly (readonly [
   binding: object,
@@ -251,7 +260,8 @@ export function fileChangers(): readonly (readonly [
   const { O_WRONLY, O_RDWR } = process.getBuiltinModule('node:fs').constants;
   const tests: Record<string, (given: readonly unknown[]) => boolean> = {
     open: ([, flags]) => (Number(flags) & (O_WRONLY | O_RDWR)) !== 0,
-    // A write without a position goes to a log or a pipe, unless the task has opened the file itself.
+    // A write without a position goes to a log or a pipe, unless the task has opened the file
+    // itself.
     writeBuffer: (given) => typeof given[4] === 'number',
     writeBuffers: (given) => typeof given[2] === 'number',
     writeString: (given) => typeof given[2] === 'number',
@@ -269,7 +279,9 @@ export function isImporter(file: string): boolean {
   );
 }
 
-/** Whether a file runs only while a module loads, or belongs to a package that Node loads on demand. */
+/**
+ * Whether a file runs only while a module loads, or belongs to a package that Node loads on demand.
+ */
 export function isModuleLoader(file: string): boolean {
   return isImporter(file) || /^node:internal\/(?:modules|deps)\//.test(file);
 }
@@ -288,8 +300,8 @@ export function takeTick(resource: object): () => void {
 }
 
 /**
- * Keeps Node from running a new immediate. Returns its callback, and a function that says whether `clearImmediate` has
- * since been called on it.
+ * Keeps Node from running a new immediate. Returns its callback, and a function that says whether
+ * `clearImmediate` has since been called on it.
  */
 export function takeImmediate(resource: object): {
   readonly run: () => void;
@@ -303,8 +315,8 @@ export function takeImmediate(resource: object): {
   const { _onImmediate: callback, _argv: args = [] } = immediate;
   let isCleared: boolean | undefined;
   immediate._onImmediate = () => {
-    // Node now considers the immediate done. From here on, only `clearImmediate` reads `_destroyed`, so a read means
-    // that it was cleared.
+    // Node now considers the immediate done. From here on, only `clearImmediate` reads
+    // `_destroyed`, so a read means that it was cleared.
     isCleared = false;
     const get = () => (isCleared = true);
     Object.defineProperty(immediate, '_destroyed', { get, set() {}, enumerable: false });
@@ -317,7 +329,10 @@ export function takeImmediate(resource: object): {
   };
 }
 
-/** Catches the error of a callback of `queueMicrotask`. Node would report it only after it has left the callback's context. */
+/**
+ * Catches the error of a callback of `queueMicrotask`. Node would report it only after it has left
+ * the callback's context.
+ */
 export function catchInMicrotask(resource: object, onError: (error: unknown) => void): void {
   Reflect.set(resource, 'runInAsyncScope', (callback: () => void) => {
     try {
@@ -329,8 +344,9 @@ export function catchInMicrotask(resource: object, onError: (error: unknown) => 
 }
 
 /**
- * Makes Node forget the callbacks that are running, as it does after an uncaught error. Otherwise, it aborts when they end
- * without their async hooks. The caller must handle the event `uncaughtException`.
+ * Makes Node forget the callbacks that are running, as it does after an uncaught error. Otherwise,
+ * it aborts when they end without their async hooks. The caller must handle the event
+ * `uncaughtException`.
  */
 export function unwindAsyncStack(): void {
   runInThisContext("process._fatalException(new Error('The running code is ended.'))");
@@ -347,14 +363,18 @@ interface Timeout extends Omit<NodeJS.Timeout, '_onTimeout'> {
 /** The longest delay that Node accepts: 24 days. */
 const parkedMs = 2 ** 31 - 1;
 
-/** A timer of Node that fires only on command. It remains the same object, so `clearTimeout` and `unref` work. */
+/**
+ * A timer of Node that fires only on command. It remains the same object, so `clearTimeout` and
+ * `unref` work.
+ */
 export class NodeTimer {
   readonly delayMs: number;
   readonly repeats: boolean;
   readonly #timeout: Timeout;
 
   /**
-   * Wraps the `Timeout` resource that an async hook received. Undefined if the timer is being refreshed, not created.
+   * Wraps the `Timeout` resource that an async hook received. Undefined if the timer is being
+   * refreshed, not created.
    */
   static of(resource: object): NodeTimer | undefined {
     const timeout = resource as Timeout;
@@ -374,7 +394,9 @@ export class NodeTimer {
     this.repeats = timeout._repeat !== null;
   }
 
-  /** Whether the timer is still pending: it hasn't been cleared, and hasn't fired by the real clock. */
+  /**
+   * Whether the timer is still pending: it hasn't been cleared, and hasn't fired by the real clock.
+   */
   get isSet(): boolean {
     return this.#timeout._onTimeout !== null && Reflect.get(this.#timeout, '_destroyed') !== true;
   }
@@ -383,7 +405,10 @@ export class NodeTimer {
     return this.#timeout.hasRef();
   }
 
-  /** Keeps the timer from firing by the real clock. From now on, its `refresh` only calls `onRefresh`. */
+  /**
+   * Keeps the timer from firing by the real clock. From now on, its `refresh` only calls
+   * `onRefresh`.
+   */
   park(onRefresh: () => void): void {
     const timeout = this.#timeout;
     timeout._idleTimeout = parkedMs;

@@ -1,4 +1,5 @@
-// What a search says about a test: the notes of its result, and the errors for a test that can't work.
+// What a search says about a test: the notes of its result, and the errors for a test that can't
+// work.
 
 /** An error for a test whose setup can't work, as opposed to a race that the test has found. */
 export class SetupError extends Error {}
@@ -29,7 +30,10 @@ export function sharedConnection(protocol: string): SearchNote {
   };
 }
 
-/** The note for a task that waited in memory, as for a full pool, while there were fewer connections than tasks. */
+/**
+ * The note for a task that waited in memory, as for a full pool, while there were fewer connections
+ * than tasks.
+ */
 export function fewConnections(protocol: string, count: number, waiter: string): SearchNote {
   const connections =
     count === 1 ? `one ${protocol} connection` : `${count} ${protocol} connections`;
@@ -43,8 +47,8 @@ export function fewConnections(protocol: string, count: number, waiter: string):
 }
 
 /**
- * The note for requests that could overlap in an HTTP server of another process. If all are reads, they can't race, so
- * the search stays complete.
+ * The note for requests that could overlap in an HTTP server of another process. If all are reads,
+ * they can't race, so the search stays complete.
  */
 export function otherProcess(port: number | undefined, onlyReads: boolean): SearchNote {
   const server = `the HTTP server ${port === undefined ? 'on a pipe' : `on port ${port}`}`;
@@ -69,7 +73,10 @@ export function mockedRequest(task: string, label: string): SearchNote {
   };
 }
 
-/** The note for a task that calls a mock of `fetch` through a saved reference, not through the global variable. */
+/**
+ * The note for a task that calls a mock of `fetch` through a saved reference, not through the
+ * global variable.
+ */
 export function savedMock(task: string): SearchNote {
   return {
     topic: 'saved mock',
@@ -99,7 +106,10 @@ export function longLoop(task: string): SearchNote {
   };
 }
 
-/** The note for a search that had enough time for its schedules, but not for its runs with overlapping requests. */
+/**
+ * The note for a search that had enough time for its schedules, but not for its runs with
+ * overlapping requests.
+ */
 export function fewFreeRuns(count: number, fix: string): SearchNote {
   return {
     topic: 'free runs',
@@ -145,7 +155,10 @@ export function unknownProtocol(
   };
 }
 
-/** The note for a task that uses something that the scheduler can't control, such as a child process or HTTP/2. */
+/**
+ * The note for a task that uses something that the scheduler can't control, such as a child process
+ * or HTTP/2.
+ */
 export function unscheduledTraffic(task: string, kind: string): SearchNote {
   const isRefused = kind === 'HTTP/2' || kind === 'worker thread';
   const name = kind === 'addon' ? 'a native addon' : kind;
@@ -178,7 +191,10 @@ export function synchronousCall(task: string, what: string): SearchNote {
   };
 }
 
-/** The note for a task that reads the real clock through a saved function, and so misses skipped time. */
+/**
+ * The note for a task that reads the real clock through a saved function, and so misses skipped
+ * time.
+ */
 export function earlyClock(task: string): SearchNote {
   return {
     topic: 'early clock',
@@ -189,7 +205,8 @@ export function earlyClock(task: string): SearchNote {
 }
 
 /**
- * The note for a wrapped function whose callback doesn't follow Node's convention of one call with `(error, result)`.
+ * The note for a wrapped function whose callback doesn't follow Node's convention of one call with
+ * `(error, result)`.
  */
 export function unscheduledCallback(name: string): SearchNote {
   return {
@@ -219,8 +236,8 @@ export const wrappedData: SearchNote = {
 };
 
 /**
- * The note for a task that repeatedly continues while the process seems idle, so it waits for something that the hooks
- * can't see.
+ * The note for a task that repeatedly continues while the process seems idle, so it waits for
+ * something that the hooks can't see.
  */
 export function unseenWork(task: string): SearchNote {
   return {
@@ -241,7 +258,10 @@ export function endlessLeftover(task: string): SearchNote {
   };
 }
 
-/** The note for a request that was assumed to be blocked, because the server couldn't be asked about its locks. */
+/**
+ * The note for a request that was assumed to be blocked, because the server couldn't be asked about
+ * its locks.
+ */
 export function assumedBlocked(protocol: string, label: string): SearchNote {
   const privilege = protocol === 'MySQL' ? ' Grant the PROCESS privilege to its user.' : '';
   return {
@@ -302,15 +322,24 @@ export function unsupportedNode(missing: readonly string[]): Error {
 export interface SearchNote {
   readonly topic: string;
   readonly text: string;
-  /** The reason that completes the sentence "not complete, because …". A note of the kind `remark` has none. */
+  /**
+   * The reason that completes the sentence "not complete, because …". A note of the kind `remark`
+   * has none.
+   */
   readonly why?: string;
-  /** A phrase that is appended to "complete, …" to limit the claim, such as "on the one connection of PGlite". */
+  /**
+   * A phrase that is appended to "complete, …" to limit the claim, such as "on the one connection
+   * of PGlite".
+   */
   readonly scope?: string;
-  /** For a `remark`: the text to show below the diagram of a failure. Notes of other kinds show their `text` there. */
+  /**
+   * For a `remark`: the text to show below the diagram of a failure. Notes of other kinds show
+   * their `text` there.
+   */
   readonly caption?: string;
   /**
-   * A `remark` only informs. A `gap` makes the search incomplete. `traffic` that can't be scheduled is a gap in a test
-   * that wraps clients, and an error in other tests.
+   * A `remark` only informs. A `gap` makes the search incomplete. `traffic` that can't be scheduled
+   * is a gap in a test that wraps clients, and an error in other tests.
    */
   readonly kind: 'remark' | 'gap' | 'traffic';
 }

@@ -9,11 +9,13 @@ import { transportSocket } from './node-internals.ts';
 const acceptChannel = 'net.server.socket';
 
 /**
- * Pairs the two ends of Unix sockets and named pipes in this process. Unlike TCP sockets, they have no ports to
- * compare.
+ * Pairs the two ends of Unix sockets and named pipes in this process. Unlike TCP sockets, they have
+ * no ports to compare.
  */
 export class PipePeers {
-  /** The clients that no server of this process has accepted. A server accepts them in this order. */
+  /**
+   * The clients that no server of this process has accepted. A server accepts them in this order.
+   */
   #waiting: { readonly socket: Socket; readonly path: string }[] = [];
   readonly #clients = new WeakMap<Socket, Socket>();
 
@@ -31,8 +33,8 @@ export class PipePeers {
   }
 
   /**
-   * Finds the client connection that sent a request. A connection that was opened before the search is recognized by
-   * the request's bytes.
+   * Finds the client connection that sent a request. A connection that was opened before the search
+   * is recognized by the request's bytes.
    */
   findSender(request: IncomingMessage, candidates: readonly HeldConnection[]) {
     const { method, url, rawHeaders, socket } = request;

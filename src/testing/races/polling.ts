@@ -1,6 +1,9 @@
 import { createHash } from 'node:crypto';
 
-/** A task counts as possibly polling once it has repeated the same cycle of requests this many times. */
+/**
+ * A task counts as possibly polling once it has repeated the same cycle of requests this many
+ * times.
+ */
 export const roundsMin = 12;
 /** A loop that runs alone for this many requests is assumed to be endless. */
 const loopLengthMax = 500;
@@ -17,26 +20,34 @@ export interface RoundTrip {
 
 /** A cycle of requests that a task keeps repeating with the same replies, as when it polls. */
 export interface Loop {
-  /** Identifies the loop across schedules. Timestamps and random tokens in its requests are masked. */
+  /**
+   * Identifies the loop across schedules. Timestamps and random tokens in its requests are masked.
+   */
   readonly name: string;
   /** The number of requests in a round. */
   readonly period: number;
   /**
-   * `yields`: the loop counts as polling, so other tasks go first. `continues`: this schedule keeps running the loop,
-   * in case it is merely long. `endless`: it kept running and didn't end.
+   * `yields`: the loop counts as polling, so other tasks go first. `continues`: this schedule keeps
+   * running the loop, in case it is merely long. `endless`: it kept running and didn't end.
    */
   state: 'yields' | 'continues' | 'endless';
   /** Whether another task or a timer has run in place of the loop's next step. */
   hasYielded: boolean;
 }
 
-/** Finds the loops in the requests of one task. Each request takes time in proportion to `periodMax`. */
+/**
+ * Finds the loops in the requests of one task. Each request takes time in proportion to
+ * `periodMax`.
+ */
 export class LoopFinder {
   /** The loop that the task is currently in, if any. */
   loop: Loop | undefined;
   /** The task's most recent round trips, newest first. */
   readonly #recent: RoundTrip[] = [];
-  /** At index `i`: how many consecutive round trips have equaled the round trip `i + 1` places before them. */
+  /**
+   * At index `i`: how many consecutive round trips have equaled the round trip `i + 1` places
+   * before them.
+   */
   readonly #matches: number[] = [];
   readonly #repeats = new Map<string, number>();
   readonly #task: string;
@@ -46,8 +57,8 @@ export class LoopFinder {
   #aloneCount = 0;
 
   /**
-   * @param onMisjudged - Called if a very long loop was treated as polling, but then ended without any change by
-   * another task.
+   * @param onMisjudged - Called if a very long loop was treated as polling, but then ended without
+   *   any change by another task.
    */
   constructor(task: string, onMisjudged: () => void) {
     this.#task = task;
@@ -82,7 +93,10 @@ export class LoopFinder {
     this.#aloneCount = 0;
   }
 
-  /** Records that the task has left its loop although no reply changed, which means that the loop wasn't polling. */
+  /**
+   * Records that the task has left its loop although no reply changed, which means that the loop
+   * wasn't polling.
+   */
   leave(): void {
     const { loop } = this;
     this.loop = undefined;

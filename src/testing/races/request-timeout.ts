@@ -4,16 +4,20 @@ import type { ServerTimeout } from './wire/wire-protocol.ts';
 import { currentHost, type Task } from './task.ts';
 
 /**
- * If a blocked request can't be interrupted, the scheduler really waits at most this long for the server's own timeout.
+ * If a blocked request can't be interrupted, the scheduler really waits at most this long for the
+ * server's own timeout.
  */
 const realWaitMaxMs = 2000;
 
 /**
- * Makes a server's timeout for a blocked request, such as a lock timeout, expire by the tasks' clock instead of the
- * real clock.
+ * Makes a server's timeout for a blocked request, such as a lock timeout, expire by the tasks'
+ * clock instead of the real clock.
  */
 export class RequestTimeout {
-  /** Whether the timeout has expired by the tasks' clock, so that the server's reply is expected soon. */
+  /**
+   * Whether the timeout has expired by the tasks' clock, so that the server's reply is expected
+   * soon.
+   */
   hasExpired = false;
   readonly #task: Task;
   readonly #label: string;
@@ -47,8 +51,8 @@ export class RequestTimeout {
   }
 
   /**
-   * Whether to resend the request if the server times it out now, before the tasks' clock has reached the timeout. Once
-   * the tasks have ended, the real clock decides.
+   * Whether to resend the request if the server times it out now, before the tasks' clock has
+   * reached the timeout. Once the tasks have ended, the real clock decides.
    */
   keepsWaiting(timeoutMs: number): boolean {
     const { host, state } = this.#task;

@@ -43,26 +43,32 @@ export interface RunnerSettings {
   readonly format: ScheduleFormat;
 }
 
-/** Longer waits for the first schedule, in which code is loaded and compiled. The async hooks can't see that work. */
+/**
+ * Longer waits for the first schedule, in which code is loaded and compiled. The async hooks can't
+ * see that work.
+ */
 const firstWaits = { grace: { ms: 50, countMax: 4 }, hangMs: 2000 };
 const hangMs = { first: 1000, repeated: 100 };
 /**
- * The most reruns of one schedule. A schedule is rerun if the scheduler learned something in it, such as that a call is
- * a step.
+ * The most reruns of one schedule. A schedule is rerun if the scheduler learned something in it,
+ * such as that a call is a step.
  */
 const repeatsMax = 20;
 /**
- * The most schedules to rerun in search of calls to a saved clock, and likewise for a saved `fetch`. Each rerun takes
- * about 50 ms.
+ * The most schedules to rerun in search of calls to a saved clock, and likewise for a saved
+ * `fetch`. Each rerun takes about 50 ms.
  */
 const watchesMax = 4;
-/** The time reserved for stopping the tasks if the search runs out of time in the middle of a schedule. */
+/**
+ * The time reserved for stopping the tasks if the search runs out of time in the middle of a
+ * schedule.
+ */
 const cleanupMs = 200;
 const noFailures: Failures = { kills: 0, lostReplies: 0, redeliveries: 0, pauses: [] };
 
 /**
- * Runs a test in one schedule after another, with the hooks in place. Only one runner may exist at a time, because the
- * hooks are global.
+ * Runs a test in one schedule after another, with the hooks in place. Only one runner may exist at
+ * a time, because the hooks are global.
  */
 export class ScheduleRunner {
   /** The real time by which the search, including its cleanup, must have ended. */
@@ -84,8 +90,8 @@ export class ScheduleRunner {
   readonly #connectionUse: ConnectionUse;
   readonly #mocks: MockedHttp;
   /**
-   * For each check for saved functions (clocks, `fetch`): how many schedules it has rerun, and the kinds of steps that
-   * they had.
+   * For each check for saved functions (clocks, `fetch`): how many schedules it has rerun, and the
+   * kinds of steps that they had.
    */
   readonly #watched = new Map<object, { count: number; readonly steps: Set<string> }>();
   readonly #slowRequests = new SlowRequests();
@@ -160,8 +166,8 @@ export class ScheduleRunner {
   }
 
   /**
-   * Runs one schedule. The schedule is repeated if the first attempt was only a warm-up: it opened connections and
-   * prepared statements, or revealed which calls are steps.
+   * Runs one schedule. The schedule is repeated if the first attempt was only a warm-up: it opened
+   * connections and prepared statements, or revealed which calls are steps.
    *
    * @throws SetupError if the test can't work; TimeOver after {@link ScheduleRunner.endsAt}.
    */
@@ -172,8 +178,8 @@ export class ScheduleRunner {
         choose,
         isFirst || unscheduledCount > 0,
       );
-      // Ignore background requests in the first schedule: a client that was still connecting sends its first requests
-      // from its own callbacks.
+      // Ignore background requests in the first schedule: a client that was still connecting sends
+      // its first requests from its own callbacks.
       if (!isFirst) this.#outsiders.add(schedule.outsiders, false);
       const { unscheduledProgress, events, choices } = schedule;
       const hasTimedOut = isFirst && events.some(({ kind }) => kind === 'fire');
@@ -215,9 +221,9 @@ export class ScheduleRunner {
   }
 
   /**
-   * Repeats the last schedule to see whether its tasks call a clock or a mocked `fetch` that they saved before it was
-   * wrapped. That takes breakpoints, which are slow, so only a few schedules are repeated: those with a kind of step
-   * that hasn't been checked yet.
+   * Repeats the last schedule to see whether its tasks call a clock or a mocked `fetch` that they
+   * saved before it was wrapped. That takes breakpoints, which are slow, so only a few schedules
+   * are repeated: those with a kind of step that hasn't been checked yet.
    */
   async findSavedFunctions(choose: Choose): Promise<void> {
     const schedule = this.#schedule!;
@@ -237,7 +243,10 @@ export class ScheduleRunner {
     }
   }
 
-  /** Shrinks a failing schedule by removing the interruptions that it doesn't need. Stops at the real time `endsAt`. */
+  /**
+   * Shrinks a failing schedule by removing the interruptions that it doesn't need. Stops at the
+   * real time `endsAt`.
+   */
   async shortened(failed: ScheduleOutcome, endsAt: number): Promise<ScheduleOutcome> {
     let shortest = failed;
     for (let index = failed.choices.length - 1; index >= 0 && realTime() < endsAt; index -= 1) {
@@ -319,9 +328,13 @@ export class ScheduleRunner {
     }
   }
 
-  /** Keeps what later schedules and free runs need to know from a finished schedule: its operations and its sleeps. */
+  /**
+   * Keeps what later schedules and free runs need to know from a finished schedule: its operations
+   * and its sleeps.
+   */
   #learnFrom(schedule: Schedule): void {
-    // Start this watch only after the first schedule, in which loaders write their caches and addons are loaded.
+    // Start this watch only after the first schedule, in which loaders write their caches and
+    // addons are loaded.
     this.#endEffectsWatch ??= watchSynchronousEffects();
     this.sleptMs ??= schedule.skippedMs;
     this.#operations = actionsIn(schedule).flatMap((action) => effectOf(action) ?? []);

@@ -1,5 +1,5 @@
-// The time that Node's wrapped clocks report inside `expectEveryInterleaving`. This module loads before the clocks are
-// wrapped, and imports no package.
+// The time that Node's wrapped clocks report inside `expectEveryInterleaving`. This module loads
+// before the clocks are wrapped, and imports no package.
 import { performance as nodePerformance } from 'node:perf_hooks';
 import { listTemporalClocks } from '../../base/temporal-clock.ts';
 
@@ -12,8 +12,8 @@ export interface ScheduleClock {
 }
 
 /**
- * The key under which a wrapper exposes the function that it wraps. Jest reloads the wrappers for each test file, and a
- * new wrapper uses this key to replace the old wrapper.
+ * The key under which a wrapper exposes the function that it wraps. Jest reloads the wrappers for
+ * each test file, and a new wrapper uses this key to replace the old wrapper.
  */
 export const originalKey = Symbol.for('faultline.original');
 
@@ -22,8 +22,8 @@ interface SharedClocks {
   readonly unwrapped: readonly (() => unknown)[];
 }
 
-// The global key of the state that all copies of this module share. Without XState, the ES copy wraps the clocks, while
-// the CommonJS copy runs the schedules.
+// The global key of the state that all copies of this module share. Without XState, the ES copy
+// wraps the clocks, while the CommonJS copy runs the schedules.
 const sharedKey = Symbol.for('faultline.scheduleClock');
 const shared = (Reflect.get(globalThis, sharedKey) as SharedClocks | undefined) ?? {
   current: undefined,
@@ -32,14 +32,14 @@ const shared = (Reflect.get(globalThis, sharedKey) as SharedClocks | undefined) 
 Reflect.defineProperty(globalThis, sharedKey, { value: shared, configurable: true });
 
 /**
- * The original clock functions. A module that loaded before Faultline may have saved them, and no wrapper sees its
- * calls.
+ * The original clock functions. A module that loaded before Faultline may have saved them, and no
+ * wrapper sees its calls.
  */
 export const unwrappedClocks = shared.unwrapped;
 
 /**
- * Makes the wrapped clocks report a schedule's time, even if a module has saved them. Pass undefined to return to real
- * time.
+ * Makes the wrapped clocks report a schedule's time, even if a module has saved them. Pass
+ * undefined to return to real time.
  */
 export function followSchedule(clock: ScheduleClock | undefined): void {
   shared.current = clock;
@@ -57,7 +57,8 @@ export function readRealClock<Time>(read: () => Time): Time {
 }
 
 /**
- * The clock of the running schedule. Undefined outside of race tests, and while Faultline itself reads the real clock.
+ * The clock of the running schedule. Undefined outside of race tests, and while Faultline itself
+ * reads the real clock.
  */
 export function scheduleClock(): ScheduleClock | undefined {
   return shared.current;

@@ -3,15 +3,21 @@ import { currentHost, type Task } from './task.ts';
 import type { WireRequest } from './wire/wire-protocol.ts';
 
 /**
- * The rules that decide which candidates a choice has, and in which order. A saved schedule names candidates only by
- * number, so it is repeated under the rules of its format. If you change these rules, raise `edition` and add a format
- * that describes the old rules.
+ * The rules that decide which candidates a choice has, and in which order. A saved schedule names
+ * candidates only by number, so it is repeated under the rules of its format. If you change these
+ * rules, raise `edition` and add a format that describes the old rules.
  */
 export type ScheduleFormat = Readonly<typeof latestFormat>;
 
-/** The format of new schedules, such as `[-3, 1, 3]`. Each older format below lists how it differs from its successor. */
+/**
+ * The format of new schedules, such as `[-3, 1, 3]`. Each older format below lists how it differs
+ * from its successor.
+ */
 export const latestFormat = {
-  /** Whether requests on sockets are steps. Otherwise, the calls of a wrapped driver are steps instead. */
+  /**
+   * Whether requests on sockets are steps. Otherwise, the calls of a wrapped driver are steps
+   * instead.
+   */
   schedulesRequests: true,
   /** Whether a wrapped call that answers through a callback is a step. */
   schedulesCallbacks: true,
@@ -23,13 +29,19 @@ export const latestFormat = {
   schedulesStreams: true,
   /** Whether a mocked `fetch` is a step, and other mocked requests are reported. */
   watchesMocks: true,
-  /** Whether a wrapped spy, such as `vi.fn()`, is classified by its mock implementation, and so can be a step. */
+  /**
+   * Whether a wrapped spy, such as `vi.fn()`, is classified by its mock implementation, and so can
+   * be a step.
+   */
   schedulesSpies: true,
-  /** Whether `wrap` reaches clients in containers, iterators, `using`, and lazy queries that a callback returns. */
+  /**
+   * Whether `wrap` reaches clients in containers, iterators, `using`, and lazy queries that a
+   * callback returns.
+   */
   wrapsIndirectCalls: true,
   /**
-   * Whether only a class from a package counts as a database driver. If false, so does any class that looks like a
-   * driver.
+   * Whether only a class from a package counts as a database driver. If false, so does any class
+   * that looks like a driver.
    */
   locatesDrivers: true,
   /** Whether a server's timeout for a blocked request is a timer of the task. */
@@ -38,22 +50,31 @@ export const latestFormat = {
   controlsStopwatches: true,
   /** Whether a late reply or commit is a candidate even if no other step or timer is. */
   numbersLoneVariants: true,
-  /** Whether timers come directly after the steps of the task that continues, instead of first or last. */
+  /**
+   * Whether timers come directly after the steps of the task that continues, instead of first or
+   * last.
+   */
   timersFollowOwnSteps: false,
   /** Whether a task that polls lets the others go first. */
   pollersYield: true,
   /** Whether a task whose turn has lasted too long keeps yielding after each further result. */
   limitsTurns: true,
-  /** Whether a kill or a lost reply closes any wrapped object that can be closed, and not only a real connection. */
+  /**
+   * Whether a kill or a lost reply closes any wrapped object that can be closed, and not only a
+   * real connection.
+   */
   closesFakes: false,
   /** Decides whether a request is a step, and whether it may commit late. */
   classify: (request: WireRequest) => request,
   /**
-   * How early a timer may fire, given the `usedMs` that earlier timers have used: at most `slowMs` each, and twice that
-   * in total.
+   * How early a timer may fire, given the `usedMs` that earlier timers have used: at most `slowMs`
+   * each, and twice that in total.
    */
   earlyMaxMs: (slowMs: number, usedMs: number) => Math.min(slowMs, 2 * slowMs - usedMs),
-  /** Records a result that a task has received, and returns whether the task now seems to be polling. */
+  /**
+   * Records a result that a task has received, and returns whether the task now seems to be
+   * polling.
+   */
   detectPolling: (task: Task, roundTrip: RoundTrip): boolean => {
     task.loops.add(roundTrip);
     return task.isInYieldingLoop;
@@ -71,7 +92,10 @@ const secondFormat: ScheduleFormat = {
   locatesDrivers: false,
 };
 
-/** The format of saved schedules that consist of pairs and have no edition number, such as `[-3, 1]`. */
+/**
+ * The format of saved schedules that consist of pairs and have no edition number, such as
+ * `[-3, 1]`.
+ */
 const pairsFormat: ScheduleFormat = {
   ...secondFormat,
   schedulesStreams: false,
@@ -80,7 +104,8 @@ const pairsFormat: ScheduleFormat = {
   controlsStopwatches: false,
   numbersLoneVariants: false,
   limitsTurns: false,
-  // Copy a request only if this format classifies it differently: a session may recognize its requests by identity.
+  // Copy a request only if this format classifies it differently: a session may recognize its
+  // requests by identity.
   classify: (request) =>
     request.beforeEditions === undefined ? request : { ...request, ...request.beforeEditions },
   detectPolling: (task, { text }) => task.loops.countRepeats(text) >= roundsMin,
@@ -103,9 +128,9 @@ const listFormat: ScheduleFormat = {
 const edition = 3;
 
 /**
- * Encodes choices for the option `schedule`. Each choice that didn't take the first candidate becomes a pair: its
- * position, negated and counted from 1, and the candidate's index. The format's edition comes last. For example, `[0,
- * 0, 1]` becomes `[-3, 1, 3]`.
+ * Encodes choices for the option `schedule`. Each choice that didn't take the first candidate
+ * becomes a pair: its position, negated and counted from 1, and the candidate's index. The format's
+ * edition comes last. For example, `[0, 0, 1]` becomes `[-3, 1, 3]`.
  */
 export function encodeSchedule(choices: readonly number[]): readonly number[] {
   const pairs = choices.flatMap((candidate, index) =>

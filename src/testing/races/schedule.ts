@@ -37,8 +37,8 @@ export interface ScheduleSettings {
   /** Whether the tasks of an earlier schedule have used a socket. */
   readonly usesSockets: boolean;
   /**
-   * The grace period for a task that isn't waiting at a step, in case it waits for something that the hooks can't see:
-   * its length, and how often a schedule grants it.
+   * The grace period for a task that isn't waiting at a step, in case it waits for something that
+   * the hooks can't see: its length, and how often a schedule grants it.
    */
   readonly grace: { readonly ms: number; readonly countMax: number };
   /** How long to wait when no step is possible, before reporting a hang. */
@@ -59,7 +59,9 @@ export interface RunSettings {
   readonly isAgain?: boolean;
 }
 
-/** An entry in a schedule's log: an action, or a kill or lost reply that hit a request in flight. */
+/**
+ * An entry in a schedule's log: an action, or a kill or lost reply that hit a request in flight.
+ */
 export type ScheduleEvent =
   ScheduleAction | { readonly kind: 'killed' | 'replyLost'; readonly task: Task };
 
@@ -74,20 +76,27 @@ export class HangError extends Error {
 }
 
 /**
- * How much time may pass between two steps of a task without an injected pause. A whole schedule allows twice as much.
+ * How much time may pass between two steps of a task without an injected pause. A whole schedule
+ * allows twice as much.
  */
 const slownessMs = 1000;
 /** A schedule with this many choices fails, on the assumption that its tasks never end. */
 const choicesMax = 10_000;
 const idleTimersMax = 2000;
-/** The most times that a schedule wakes killed tasks from a sleep. Beyond that, they are assumed to retry forever. */
+/**
+ * The most times that a schedule wakes killed tasks from a sleep. Beyond that, they are assumed to
+ * retry forever.
+ */
 const killedSleepsMax = 100;
 /**
- * If a test makes no request for this long after its tasks have ended, it may be waiting for a connection that a killed
- * task holds.
+ * If a test makes no request for this long after its tasks have ended, it may be waiting for a
+ * connection that a killed task holds.
  */
 const stuckTestMs = 250;
-/** The most steps and timers to schedule for background work that is still going after all tasks have returned. */
+/**
+ * The most steps and timers to schedule for background work that is still going after all tasks
+ * have returned.
+ */
 const leftoverMax = { steps: 300, timers: 20 };
 /** How long a server may hold a request that has a timeout of its own, such as BLPOP. */
 const serverTimeoutMs = 10_000;
@@ -95,11 +104,12 @@ const serverTimeoutMs = 10_000;
 /**
  * Runs the tasks of a test once: one step at a time, or as a free run.
  *
- * The same choices must lead to the same steps, or the search would miss orders and a saved schedule would not repeat.
- * Three invariants ensure this. While `isRunning`, every step and timer of a task waits until it is chosen. Candidates
- * are listed only after `#settle`, when nothing can happen by itself, so they don't depend on the machine's speed. And
- * only choices move the tasks' clock. A task that continues without being chosen is recorded in `unscheduledProgress`. A free run
- * gives up the last two invariants, and so can't be repeated.
+ * The same choices must lead to the same steps, or the search would miss orders and a saved
+ * schedule would not repeat. Three invariants ensure this. While `isRunning`, every step and timer
+ * of a task waits until it is chosen. Candidates are listed only after `#settle`, when nothing can
+ * happen by itself, so they don't depend on the machine's speed. And only choices move the tasks'
+ * clock. A task that continues without being chosen is recorded in `unscheduledProgress`. A free
+ * run gives up the last two invariants, and so can't be repeated.
  */
 export class Schedule implements TaskHost {
   readonly choices: Decision[] = [];
@@ -116,8 +126,8 @@ export class Schedule implements TaskHost {
   isOver = false;
   usesSockets: boolean;
   /**
-   * Set if a task continued without being chosen while the process seemed idle. The same choices may then lead to
-   * different steps.
+   * Set if a task continued without being chosen while the process seemed idle. The same choices
+   * may then lead to different steps.
    */
   unscheduledProgress:
     { readonly task: Task; readonly afterMs: number; readonly isInCall: boolean } | undefined;
@@ -126,12 +136,17 @@ export class Schedule implements TaskHost {
   readonly #freeRun: FreeRun | undefined;
   readonly #tasks: Task[] = [];
   readonly #repeat = new Map<Task, () => void>();
-  /** The requests for which a kill or a lost reply will be injected once the server has answered. */
+  /**
+   * The requests for which a kill or a lost reply will be injected once the server has answered.
+   */
   readonly #pendingFailures = new Map<
     PendingRequest,
     Extract<ScheduleAction, { variant: unknown }>
   >();
-  /** Callbacks that resolve the promises of `run`, and so let the test continue with the results of its tasks. */
+  /**
+   * Callbacks that resolve the promises of `run`, and so let the test continue with the results of
+   * its tasks.
+   */
   readonly #answers: (() => void)[] = [];
   readonly #turns = new Turns();
   #failures: Failures;
@@ -144,7 +159,9 @@ export class Schedule implements TaskHost {
   #earlyMs = 0;
   /** The steps and timers of background work since the last task ended. */
   #leftover = { steps: 0, timers: new Array<TaskTimer>(), idleMs: 0 };
-  /** The tasks whose background work exceeded `leftoverMax`. They are killed when the schedule ends. */
+  /**
+   * The tasks whose background work exceeded `leftoverMax`. They are killed when the schedule ends.
+   */
   readonly #endless = new Set<Task>();
   #driving: Promise<void> | undefined;
   #wakeCount = 0;
@@ -204,8 +221,8 @@ export class Schedule implements TaskHost {
   /**
    * Starts a task. The schedule decides when it begins.
    *
-   * @returns Its result, for the last task only when the work that was left behind is done. Undefined if it was killed and
-   * doesn't restart.
+   * @returns Its result, for the last task only when the work that was left behind is done.
+   *   Undefined if it was killed and doesn't restart.
    */
   async run<Value>(
     name: string,
@@ -279,12 +296,15 @@ export class Schedule implements TaskHost {
     for (let round = 0; round <= stopped.length; round += 1) {
       if (sockets.all.length > 0 || stopped.length > 0) await this.#settle().catch(() => undefined);
     }
-    // A killed task may hold a connection while it sleeps. Wake it only now, when the test can no longer see what it
-    // does next.
+    // A killed task may hold a connection while it sleeps. Wake it only now, when the test can no
+    // longer see what it does next.
     while (this.#wakeKilled()) await this.#settle().catch(() => undefined);
   }
 
-  /** Takes one step toward freeing the real connections of killed tasks. False if there is nothing left to try. */
+  /**
+   * Takes one step toward freeing the real connections of killed tasks. False if there is nothing
+   * left to try.
+   */
   #wakeKilled(): boolean {
     if (!this.usesSockets) return false;
     if (this.#wakeCount < killedSleepsMax && this.time.wakeKilled(this.isOver)) {
@@ -308,8 +328,8 @@ export class Schedule implements TaskHost {
   }
 
   /**
-   * Frees the connections of killed tasks after a delay, in case the test itself is waiting for one of those
-   * connections.
+   * Frees the connections of killed tasks after a delay, in case the test itself is waiting for one
+   * of those connections.
    */
   #wakeKilledLater(): void {
     const wake = () => {
@@ -367,8 +387,8 @@ export class Schedule implements TaskHost {
     this.isRunning = false;
     this.#freeRun?.end();
     this.#settings.mocks.restoreFetch();
-    // Take back the time that leftover timers skipped without any effect, so that data doesn't expire before the test's
-    // assertions.
+    // Take back the time that leftover timers skipped without any effect, so that data doesn't
+    // expire before the test's assertions.
     this.time.advance(-this.#leftover.idleMs);
     this.#leftover = { steps: 0, timers: [], idleMs: 0 };
     const callers = this.format.schedulesLeftovers ? this.#tasks : [];
@@ -448,7 +468,10 @@ export class Schedule implements TaskHost {
     );
   }
 
-  /** Applies the kills and lost replies whose requests have taken effect. False if there is nothing to do. */
+  /**
+   * Applies the kills and lost replies whose requests have taken effect. False if there is nothing
+   * to do.
+   */
   async #injectFailures(): Promise<boolean> {
     for (const [request, { operation, connection, variant }] of this.#pendingFailures) {
       if (request.state !== 'answered') continue;
@@ -491,8 +514,8 @@ export class Schedule implements TaskHost {
   }
 
   /**
-   * Whether a timer should still fire after all tasks have ended. A library's long timers don't, because they only
-   * handle expiry and housekeeping.
+   * Whether a timer should still fire after all tasks have ended. A library's long timers don't,
+   * because they only handle expiry and housekeeping.
    */
   #outlivesTasks(timer: TaskTimer): boolean {
     const { owner, node, client, isSignal } = timer;
@@ -513,8 +536,8 @@ export class Schedule implements TaskHost {
   }
 
   /**
-   * Waits briefly for running tasks that have no pending step, in case they await something that the hooks can't see.
-   * Returns true if a task continued.
+   * Waits briefly for running tasks that have no pending step, in case they await something that
+   * the hooks can't see. Returns true if a task continued.
    */
   async #giveGrace(candidates: readonly Candidate[]): Promise<boolean> {
     const ready = candidates.flatMap(({ action }) =>
@@ -533,7 +556,10 @@ export class Schedule implements TaskHost {
     return false;
   }
 
-  /** Waits up to `ms` for a task or a server to act without being chosen, and returns whether that happened. */
+  /**
+   * Waits up to `ms` for a task or a server to act without being chosen, and returns whether that
+   * happened.
+   */
   async #awaitChange(ms: number): Promise<boolean> {
     const { activity, sockets } = this.#settings;
     const begunAt = realTime();

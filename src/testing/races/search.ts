@@ -4,8 +4,8 @@ import { randomInteger } from '../../base/random.ts';
 import type { Access } from './access.ts';
 
 /**
- * The first choices of a schedule: it repeats an earlier schedule up to the choice `at`, and takes another candidate
- * there.
+ * The first choices of a schedule: it repeats an earlier schedule up to the choice `at`, and takes
+ * another candidate there.
  */
 interface SchedulePrefix {
   readonly earlier: readonly number[];
@@ -13,24 +13,27 @@ interface SchedulePrefix {
   readonly candidate: number;
   readonly preemptions: number;
   /**
-   * A hash of the candidates that the earlier schedule had up to `at`. It shows whether the repetition was
-   * deterministic.
+   * A hash of the candidates that the earlier schedule had up to `at`. It shows whether the
+   * repetition was deterministic.
    */
   readonly hash: number;
   /** If the new candidate keeps running a loop instead of yielding, the name of that loop. */
   readonly loop?: string | undefined;
 }
 
-/** Runs one schedule that begins with the given choices, and then always takes the first candidate. */
+/**
+ * Runs one schedule that begins with the given choices, and then always takes the first candidate.
+ */
 export type RunSchedule = (prefix: readonly number[]) => Promise<readonly Decision[]>;
 
 /**
- * Runs every schedule with a bounded number of preemptions once. Those with few interruptions come first, and among
- * them those that interrupt a task just before an operation that conflicts with another task's. This ranking skips no
- * schedule. The one exception is an endless loop: once a schedule has kept running it, other schedules that would do
- * the same are dropped.
+ * Runs every schedule with a bounded number of preemptions once. Those with few interruptions come
+ * first, and among them those that interrupt a task just before an operation that conflicts with
+ * another task's. This ranking skips no schedule. The one exception is an endless loop: once a
+ * schedule has kept running it, other schedules that would do the same are dropped.
  *
- * Source: Musuvathi & Qadeer, "Iterative context bounding for systematic testing of multithreaded programs", PLDI 2007.
+ * Source: Musuvathi & Qadeer, "Iterative context bounding for systematic testing of multithreaded
+ * programs", PLDI 2007.
  */
 export class SystematicSearch {
   /** The number of schedules that have run. */
@@ -103,8 +106,8 @@ export class SystematicSearch {
 }
 
 /**
- * How many ranks later a preemption is tried, depending on how closely the interrupted operation conflicts with another
- * task's operations.
+ * How many ranks later a preemption is tried, depending on how closely the interrupted operation
+ * conflicts with another task's operations.
  */
 const delayFor = { sameRow: 1, sameTarget: 2, noConflict: 3 };
 
@@ -126,8 +129,8 @@ class Delays {
       return 1 + this.#conflictOf(action.operation);
     }
     const interrupted = this.#actions[index] as ScheduleAction;
-    // A task can be preempted after its previous call returns or just before this call begins. The first nearly always
-    // suffices, so the second comes last.
+    // A task can be preempted after its previous call returns or just before this call begins. The
+    // first nearly always suffices, so the second comes last.
     if (interrupted.kind === 'begin') return 1 + delayFor.noConflict;
     const task = actingTask(interrupted);
     const next = this.#actions.find(
@@ -172,7 +175,10 @@ function delayBetween(
   return mayMeet ? delayFor.sameRow : delayFor.sameTarget;
 }
 
-/** For each choice, a hash of the tasks that had candidates in all choices up to and including that choice. */
+/**
+ * For each choice, a hash of the tasks that had candidates in all choices up to and including that
+ * choice.
+ */
 function hashesOf(made: readonly Decision[]): readonly number[] {
   let hash = 0;
   return made.map(({ candidates }) => {

@@ -5,17 +5,17 @@ import type { Sockets } from './sockets.ts';
 /** How long real work or a request may take. Databases need a second to find a deadlock. */
 const answerMaxMs = 10_000;
 /**
- * How long to wait before asking a server whether it is blocking a request. The wait starts at `first` and doubles up
- * to `max`.
+ * How long to wait before asking a server whether it is blocking a request. The wait starts at
+ * `first` and doubles up to `max`.
  */
 const askAfterMs = { first: 2, max: 100 };
 /** How often to poll real work, because some work ends without an event. */
 const pollMs = 5;
 
 /**
- * Resolves when nothing will happen unless the scheduler lets it: the event loop is idle, no real work is running, and
- * each request is answered or blocked. Elapsed time only decides when to ask a server whether a request is blocked, not
- * what the answer is.
+ * Resolves when nothing will happen unless the scheduler lets it: the event loop is idle, no real
+ * work is running, and each request is answered or blocked. Elapsed time only decides when to ask a
+ * server whether a request is blocked, not what the answer is.
  *
  * @throws Error if something doesn't end.
  */
@@ -41,7 +41,8 @@ export async function settle(activity: Activity, sockets: Sockets): Promise<void
     hasWaited = !(await activity.wait(work === undefined ? waitMs : pollMs));
     if (hasWaited && work === undefined) waitMs = Math.min(askAfterMs.max, 2 * waitMs);
   }
-  // A request that is still blocked gets its reply in a separate step, because other steps may come first.
+  // A request that is still blocked gets its reply in a separate step, because other steps may come
+  // first.
   for (const { isBusy, queue } of sockets.all) if (isBusy && queue[0]) queue[0].isLate = true;
 }
 

@@ -6,12 +6,13 @@ import { ownerOf } from './timers.ts';
 import { withoutValues } from './wire/wire-notes.ts';
 
 /**
- * A request counts as slow if it took at least `each` every time, and `all` in total. A busy machine delays requests
- * only occasionally.
+ * A request counts as slow if it took at least `each` every time, and `all` in total. A busy
+ * machine delays requests only occasionally.
  */
 const slowMs = { each: 50, all: 200 };
 /**
- * Several requests of one task count as slow together if each always took at least `each`, and they add up to `sum`.
+ * Several requests of one task count as slow together if each always took at least `each`, and they
+ * add up to `sum`.
  */
 const seriesMs = { each: 20, sum: 100 };
 
@@ -24,13 +25,13 @@ interface Sample {
 }
 
 /**
- * Finds requests that are slow in real time. A schedule's clock stands still during a request, so it misses the leases
- * and timers that would expire meanwhile.
+ * Finds requests that are slow in real time. A schedule's clock stands still during a request, so
+ * it misses the leases and timers that would expire meanwhile.
  */
 export class SlowRequests {
   /**
-   * The durations of requests. The key is the task, the request without its values, and how many such requests came
-   * before. A request that seems slow also has a sample keyed by its exact text.
+   * The durations of requests. The key is the task, the request without its values, and how many
+   * such requests came before. A request that seems slow also has a sample keyed by its exact text.
    */
   readonly #samples = new Map<string, Sample>();
   #hasSuspects = false;
@@ -51,8 +52,8 @@ export class SlowRequests {
   }
 
   /**
-   * Records that the running code reads the clock. Identifying that code costs a stack trace, so this does nothing
-   * until a request has seemed slow.
+   * Records that the running code reads the clock. Identifying that code costs a stack trace, so
+   * this does nothing until a request has seemed slow.
    */
   noteClockRead(): void {
     if (this.#usesTime || !this.#hasSuspects || ownTask() === undefined) return;
@@ -61,8 +62,8 @@ export class SlowRequests {
   }
 
   /**
-   * Records the durations of a finished schedule's requests. A free run only updates existing samples, because its
-   * requests may have waited for locks.
+   * Records the durations of a finished schedule's requests. A free run only updates existing
+   * samples, because its requests may have waited for locks.
    */
   noteActions(actions: readonly ScheduleAction[], hasOwnTimers: boolean, isFree: boolean): void {
     this.#usesTime ||= hasOwnTimers;
@@ -72,15 +73,16 @@ export class SlowRequests {
       if (action.kind !== 'send') continue;
       const { operation, request, connection } = action;
       const { task, label, wasBlocked } = operation;
-      // Skip HTTP servers in this process: their handlers use the tasks' clock, and have steps of their own.
+      // Skip HTTP servers in this process: their handlers use the tasks' clock, and have steps of
+      // their own.
       if (request.durationMs === undefined || wasBlocked || connection.server.isOwn) continue;
       const kind = `${task.name} ${withoutValues(label)}`;
       counts.set(kind, (counts.get(kind) ?? 0) + 1);
       const { durationMs } = request;
       const key = `${kind} ${counts.get(kind)}`;
       if (!isFree || this.#samples.has(key)) this.#add(key, { label, task: task.name }, durationMs);
-      // Also sample by the exact request and the previous result: a request may be slow only for the task that has won
-      // a lease.
+      // Also sample by the exact request and the previous result: a request may be slow only for
+      // the task that has won a lease.
       const exact = `${label} ${lastResults.get(task) ?? ''}`;
       if ((!isFree && durationMs >= slowMs.each) || this.#samples.has(exact))
         this.#add(exact, { label, task: undefined }, durationMs);

@@ -29,13 +29,16 @@ import {
 } from './task.ts';
 
 /**
- * How long to wait for a new connection's first request, or for a closing connection to close, before treating it as
- * idle.
+ * How long to wait for a new connection's first request, or for a closing connection to close,
+ * before treating it as idle.
  */
 const silenceMs = 200;
 /** If the server can't be asked, a request that may wait counts as blocked after this time. */
 const assumedBlockedMs = { lock: 500, data: 50 };
-/** An unfinished HTTP response from another process is treated as a stream once it has taken this long. */
+/**
+ * An unfinished HTTP response from another process is treated as a stream once it has taken this
+ * long.
+ */
 const streamAfterMs = 1000;
 /** The channel on which Node's HTTP servers announce a request. */
 const requestChannel = 'http.server.request.start';
@@ -47,11 +50,17 @@ interface Served {
   readonly sent: PendingRequest | undefined;
   /** Whether the client has sent only its head, and the body follows "100 Continue". */
   readonly isHeadOnly: boolean;
-  /** What {@link HeldConnection.inputLength} will be when all that the server has written has arrived. */
+  /**
+   * What {@link HeldConnection.inputLength} will be when all that the server has written has
+   * arrived.
+   */
   inputLength: number;
 }
 
-/** Intercepts all client sockets of this process during a search, so that their requests can be scheduled. */
+/**
+ * Intercepts all client sockets of this process during a search, so that their requests can be
+ * scheduled.
+ */
 export class Sockets {
   /** Whether to look for a transaction that is begun through a pool, which costs a stack trace. */
   checksPools = false;
@@ -61,20 +70,23 @@ export class Sockets {
   readonly #connections = new Map<Socket, HeldConnection>();
   readonly #servers = new Map<string, Server>();
   readonly #served = new Map<HeldConnection, Served>();
-  /** For each blocked connection, the server's `version` when the server last confirmed the block. */
+  /**
+   * For each blocked connection, the server's `version` when the server last confirmed the block.
+   */
   readonly #blockedAt = new WeakMap<HeldConnection, number>();
   /**
-   * Sockets whose traffic isn't scheduled. Each maps to the name of its protocol for a note, or to null if it needs no
-   * note.
+   * Sockets whose traffic isn't scheduled. Each maps to the name of its protocol for a note, or to
+   * null if it needs no note.
    */
   readonly #unscheduled = new WeakMap<Socket, string | null>();
   /**
-   * Where each socket that was opened during the search connects to. A socket itself reports its port only once
-   * connected, and never its path.
+   * Where each socket that was opened during the search connects to. A socket itself reports its
+   * port only once connected, and never its path.
    */
   readonly #destinations = new WeakMap<Socket, Destination>();
   /**
-   * For a socket whose first request fits several protocols, those protocols. The server's reply narrows them to one.
+   * For a socket whose first request fits several protocols, those protocols. The server's reply
+   * narrows them to one.
    */
   readonly #candidates = new WeakMap<Socket, readonly WireProtocol[]>();
   /** The blocked requests of killed tasks whose server has been asked to give up. */
@@ -122,8 +134,8 @@ export class Sockets {
   }
 
   /**
-   * The connections that are waiting for their server or are closing. A request doesn't count if its handler runs in
-   * this process and is waiting for the scheduler.
+   * The connections that are waiting for their server or are closing. A request doesn't count if
+   * its handler runs in this process and is waiting for the scheduler.
    */
   get waiting(): readonly HeldConnection[] {
     return this.all.filter((connection) => {
@@ -131,7 +143,9 @@ export class Sockets {
     });
   }
 
-  /** Whether a server of this process has a connection's request, and is waiting for the scheduler. */
+  /**
+   * Whether a server of this process has a connection's request, and is waiting for the scheduler.
+   */
   #isServed(connection: HeldConnection): boolean {
     const { request, sent, isHeadOnly, inputLength = 0 } = this.#served.get(connection) ?? {};
     const [first] = connection.queue;
@@ -143,7 +157,8 @@ export class Sockets {
   }
 
   /**
-   * Whether the requests of all these connections are blocked in their servers until another task takes a step.
+   * Whether the requests of all these connections are blocked in their servers until another task
+   * takes a step.
    * @param waitedMs - How long the requests have waited. Only used if a server can't be asked.
    */
   async areBlocked(waiting: readonly HeldConnection[], waitedMs: number): Promise<boolean> {
@@ -178,8 +193,8 @@ export class Sockets {
   }
 
   /**
-   * Makes a server cancel a blocked request. Returns false if there is no idle connection through which to ask for
-   * that.
+   * Makes a server cancel a blocked request. Returns false if there is no idle connection through
+   * which to ask for that.
    */
   async #interrupt({ session: { id }, server }: HeldConnection): Promise<boolean> {
     const via = this.all.find((other) => other.isIdle && other.server === server);
@@ -194,8 +209,8 @@ export class Sockets {
   }
 
   /**
-   * Whether another process may send data without any further step: the reply to a blocking command, or more of a
-   * stream.
+   * Whether another process may send data without any further step: the reply to a blocking
+   * command, or more of a stream.
    */
   get awaitsServer(): boolean {
     const isBlocked = this.waiting.some(({ queue }) => queue[0]?.wire.waitsFor === 'data');
@@ -212,7 +227,8 @@ export class Sockets {
 
   #assumeBlocked(waiters: readonly HeldConnection[], waitedMs: number): boolean {
     const locked = waiters.find(({ queue }) => queue[0]?.wire.waitsFor === 'lock');
-    // If there is no idle connection to the server, no other task can hold the lock that the request would wait for.
+    // If there is no idle connection to the server, no other task can hold the lock that the
+    // request would wait for.
     const isAlone = !this.all.some((other) => other.server === locked?.server && !other.isBusy);
     if (locked === undefined) return waitedMs >= assumedBlockedMs.data;
     if (isAlone || waitedMs < assumedBlockedMs.lock) return false;
@@ -221,8 +237,9 @@ export class Sockets {
   }
 
   /**
-   * Flushes pending notifications: pings each listening connection that a step may have notified. Also turns an
-   * unfinished response of a server in this process into a stream. Returns false if there was nothing to do.
+   * Flushes pending notifications: pings each listening connection that a step may have notified.
+   * Also turns an unfinished response of a server in this process into a stream. Returns false if
+   * there was nothing to do.
    */
   collectNotifications(): boolean {
     if (this.all.some((one) => one.isBusy && this.#isServed(one) && one.startStream())) return true;
@@ -238,7 +255,9 @@ export class Sockets {
     return listeners.length > 0;
   }
 
-  /** Ages the servers' data by `ms`, either at once or before the next step that could see the data. */
+  /**
+   * Ages the servers' data by `ms`, either at once or before the next step that could see the data.
+   */
   passTime(ms: number, when: 'now' | 'before the next step'): void {
     const clock = this.#wireState.clock();
     clock.passedMs += ms;
@@ -251,12 +270,12 @@ export class Sockets {
   }
 
   /**
-   * Starts to reset the sessions of killed tasks, as a server does when a client process dies. Returns false if no
-   * session is left to reset.
+   * Starts to reset the sessions of killed tasks, as a server does when a client process dies.
+   * Returns false if no session is left to reset.
    */
   resetKilled(): boolean {
-    // Skip busy connections: a real server also finishes the running statement before it notices that the client is
-    // gone.
+    // Skip busy connections: a real server also finishes the running statement before it notices
+    // that the client is gone.
     const abandoned = this.all.filter(({ user, isBusy }) => user?.state === 'killed' && !isBusy);
     for (const connection of abandoned) {
       const { user } = connection;
@@ -268,7 +287,8 @@ export class Sockets {
         connection.server.version += 1;
       });
     }
-    // Cancel a killed task's blocking command, such as BLPOP, or it would consume data that is meant for another task.
+    // Cancel a killed task's blocking command, such as BLPOP, or it would consume data that is
+    // meant for another task.
     const waiting = this.all.find(({ user, queue: [first] }) => {
       const isBlocked = first?.state === 'sent' && first.step?.wasBlocked === true;
       return (
@@ -292,8 +312,8 @@ export class Sockets {
     clock.passedMs -= clock.idleMs;
     clock.idleMs = 0;
     for (const connection of this.all) {
-      // Detach requests from their steps: a blocked request may be answered during a later schedule, which doesn't know
-      // its task.
+      // Detach requests from their steps: a blocked request may be answered during a later
+      // schedule, which doesn't know its task.
       for (const request of connection.queue) {
         if (request.step?.task.state !== 'killed') request.step = undefined;
       }
@@ -340,8 +360,8 @@ export class Sockets {
   }
 
   /**
-   * The intercepted connection for a socket that writes these bytes, created on its first request. Undefined if the
-   * bytes should go to the server unscheduled.
+   * The intercepted connection for a socket that writes these bytes, created on its first request.
+   * Undefined if the bytes should go to the server unscheduled.
    */
   #connectionOf(socket: Socket, bytes: Buffer): HeldConnection | undefined {
     const known = this.#connections.get(socket);
@@ -349,14 +369,15 @@ export class Sockets {
     const candidates = isNew ? wireProtocols : known === undefined ? [] : [known.protocol];
     const upkept = candidates.find(({ isUpkeep }) => isUpkeep?.(bytes));
     if (upkept === mongodbProtocol) {
-      // Never schedule the MongoDB driver's monitoring connection: the server keeps replying to it forever.
+      // Never schedule the MongoDB driver's monitoring connection: the server keeps replying to it
+      // forever.
       if (known !== undefined) this.#forget(known);
       this.#silent.delete(socket);
       this.#unscheduled.set(socket, null);
       return undefined;
     }
-    // A request to start TLS opens no connection here: a TLS socket takes over, or this socket continues if the server
-    // declines.
+    // A request to start TLS opens no connection here: a TLS socket takes over, or this socket
+    // continues if the server declines.
     if (known !== undefined || upkept !== undefined) return known;
     for (const other of this.#silent) {
       const isSame = other.localPort === socket.localPort && other.localPort !== undefined;
@@ -375,8 +396,8 @@ export class Sockets {
   }
 
   /**
-   * Narrows the protocols that fit a request, using the server's earlier reply on this socket or another connection to
-   * the same server.
+   * Narrows the protocols that fit a request, using the server's earlier reply on this socket or
+   * another connection to the same server.
    */
   #narrowed(socket: Socket, fitting: readonly WireProtocol[]): readonly WireProtocol[] {
     const isSameServer = ({ socket: other }: HeldConnection) =>
@@ -391,7 +412,8 @@ export class Sockets {
     const host = currentHost();
     if (speaks === null || host?.isRunning !== true || !host.format.schedulesRequests) return;
     const context = currentContext();
-    // Traffic inside a wrapped call needs no note about its protocol, because the call itself is a step.
+    // Traffic inside a wrapped call needs no note about its protocol, because the call itself is a
+    // step.
     const port = this.#portOf(socket);
     if (typeof context !== 'object' || context.client === undefined) {
       host.note(unknownProtocol(ownTask()?.name, port, speaks));
@@ -479,7 +501,8 @@ export class Sockets {
       const candidates = this.#candidates.get(socket) ?? [];
       const answered = candidates.filter(({ matchesAnswer }) => matchesAnswer?.(bytes));
       if (candidates.length > 1 && answered.length === 1) this.#candidates.set(socket, answered);
-      // Recognize a connection by its notifications too: if it subscribed before the search, it may never write again.
+      // Recognize a connection by its notifications too: if it subscribed before the search, it may
+      // never write again.
       const protocol = wireProtocols.find(({ matchesNotification }) =>
         matchesNotification?.(bytes),
       );
@@ -494,8 +517,8 @@ export class Sockets {
   }
 
   /**
-   * Called when an HTTP server in this process receives a request. Runs the request's handler in the context of the
-   * task that sent the request.
+   * Called when an HTTP server in this process receives a request. Runs the request's handler in
+   * the context of the task that sent the request.
    */
   readonly #onServed = (message: unknown): void => {
     const { request } = message as { request: IncomingMessage };
@@ -527,7 +550,10 @@ export class Sockets {
   }
 }
 
-/** Whether a request is a MongoDB cursor that may be waiting for new data. The server doesn't report such waits. */
+/**
+ * Whether a request is a MongoDB cursor that may be waiting for new data. The server doesn't report
+ * such waits.
+ */
 function isTailing(protocol: WireProtocol, waitsFor: 'lock' | 'data' | undefined): boolean {
   return protocol === mongodbProtocol && waitsFor === 'data';
 }

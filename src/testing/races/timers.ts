@@ -37,35 +37,36 @@ interface DriverTimeout extends Pick<TaskTimer, 'task' | 'node' | 'dueAt'> {
   /** The number of choices that the schedule had made when the timer was set. */
   readonly setAt: number;
   /**
-   * Whether the timer limits the wait for a connection from a pool. Other timers, such as idle timeouts, can't fail a
-   * task.
+   * Whether the timer limits the wait for a connection from a pool. Other timers, such as idle
+   * timeouts, can't fail a task.
    */
   readonly isCheckout: boolean;
 }
 
 /**
- * Matches the files of database drivers, HTTP clients and pools. Their timeouts guard against a slow server, which
- * schedules don't simulate.
+ * Matches the files of database drivers, HTTP clients and pools. Their timeouts guard against a
+ * slow server, which schedules don't simulate.
  */
 const drivers =
   /[\\/](?:pg|pg-pool|postgres|mysql2?|mariadb|ioredis|iovalkey|@redis|mongodb|undici|tarn|sequelize-pool|generic-pool|@prisma)[\\/]|[\\/]runtime[\\/](?:client|library)\.m?js$/;
 /**
- * A driver's timers above this delay, such as idle timeouts, stay on the real clock. Shorter timers are scheduled,
- * because they may reconnect.
+ * A driver's timers above this delay, such as idle timeouts, stay on the real clock. Shorter timers
+ * are scheduled, because they may reconnect.
  */
 const driverDelayMaxMs = 1000;
 /** A driver's timer of up to this delay only defers work, or is the random pause before a retry. */
 const deferralMaxMs = 20;
 /**
- * Inside a wrapped call, a timer of up to this delay counts as a fake's simulated latency and fires within the step, at
- * most `latencyCountMax` times.
+ * Inside a wrapped call, a timer of up to this delay counts as a fake's simulated latency and fires
+ * within the step, at most `latencyCountMax` times.
  */
 const latencyMaxMs = 150;
 const latencyCountMax = 10;
 
 /**
- * The clock and the timers of a schedule. The clock starts at the real time, and then only steps, timers and pauses move it,
- * so that the same choices lead to the same times. In a free run, real time moves it, too.
+ * The clock and the timers of a schedule. The clock starts at the real time, and then only steps,
+ * timers and pauses move it, so that the same choices lead to the same times. In a free run, real
+ * time moves it, too.
  */
 export class VirtualTime {
   /** Whether code other than a driver has set a timer in a task. */
@@ -73,7 +74,10 @@ export class VirtualTime {
   #now = realNow();
   #timers: TaskTimer[] = [];
   readonly #unfollowed: DriverTimeout[] = [];
-  /** In a free run, the real time from which this clock also advances on its own. Undefined in a schedule. */
+  /**
+   * In a free run, the real time from which this clock also advances on its own. Undefined in a
+   * schedule.
+   */
   readonly #flowsSince: number | undefined;
   #isInDriverTimer = false;
   readonly #wrappers = timerWrappers();
@@ -138,7 +142,8 @@ export class VirtualTime {
   }
 
   /**
-   * Sets a timer on behalf of a task, and returns a function that clears it. Call it only in the scheduler's context.
+   * Sets a timer on behalf of a task, and returns a function that clears it. Call it only in the
+   * scheduler's context.
    */
   add(task: Task, delayMs: number, callback: () => void): () => void {
     const node = NodeTimer.start(delayMs, callback);
@@ -170,8 +175,8 @@ export class VirtualTime {
   }
 
   /**
-   * Fires one timer that is too short to be a step of its own, such as a driver's deferral or a fake's latency. Returns
-   * false if there is none.
+   * Fires one timer that is too short to be a step of its own, such as a driver's deferral or a
+   * fake's latency. Returns false if there is none.
    */
   fireIncidental(): boolean {
     const timer = this.pending.find(({ owner, client, node, task }) => {
@@ -186,7 +191,10 @@ export class VirtualTime {
     return true;
   }
 
-  /** Fires the latest pending timer of a killed task whose function hasn't returned. Returns false if there is none. */
+  /**
+   * Fires the latest pending timer of a killed task whose function hasn't returned. Returns false
+   * if there is none.
+   */
   wakeKilled(movesClock: boolean): boolean {
     const sleeps = this.#timers.filter((one) => isKilledSleep(one) && !one.task.hasReturned);
     const timer = sleeps.findLast(({ node }) => !node.repeats) ?? sleeps.at(-1);
@@ -197,7 +205,10 @@ export class VirtualTime {
     return true;
   }
 
-  /** Puts the timers back on the real clock while no task runs, because the test may await one of them. */
+  /**
+   * Puts the timers back on the real clock while no task runs, because the test may await one of
+   * them.
+   */
   useRealClock(): void {
     const pending = new Set(this.pending);
     for (const timer of this.#timers) {
@@ -212,8 +223,8 @@ export class VirtualTime {
   }
 
   /**
-   * Stops the user's timers at the end of a schedule. The timers of libraries keep running, because a library's state
-   * may outlive the schedule.
+   * Stops the user's timers at the end of a schedule. The timers of libraries keep running, because
+   * a library's state may outlive the schedule.
    */
   end(): void {
     for (const timer of this.#timers.splice(0)) {
@@ -243,8 +254,8 @@ function isKilledSleep({ task, owner, node, dueAt }: TaskTimer): boolean {
 }
 
 /**
- * Watches a timer that the test itself set, which stays on the real clock. If tasks run before it fires, its callback
- * races with them and counts as background code.
+ * Watches a timer that the test itself set, which stays on the real clock. If tasks run before it
+ * fires, its callback races with them and counts as background code.
  */
 function watchTestTimer(node: NodeTimer): void {
   const host = currentHost();
@@ -259,8 +270,8 @@ function watchTestTimer(node: NodeTimer): void {
 const wrappersOf = new WeakMap<object, ReadonlySet<string>>();
 
 /**
- * The files that have wrapped `setTimeout`, as protocol checks and monitoring tools do. They are skipped when finding
- * the code that set a timer.
+ * The files that have wrapped `setTimeout`, as protocol checks and monitoring tools do. They are
+ * skipped when finding the code that set a timer.
  */
 function timerWrappers(): ReadonlySet<string> {
   const known = wrappersOf.get(setTimeout);
@@ -284,7 +295,10 @@ export function ownerOf(file: string): TaskTimer['owner'] {
   return drivers.test(file.slice(file.lastIndexOf('node_modules') + 1)) ? 'driver' : 'library';
 }
 
-/** Makes `Date` and the other global clocks follow a schedule's clock. Returns a function that restores them. */
+/**
+ * Makes `Date` and the other global clocks follow a schedule's clock. Returns a function that
+ * restores them.
+ */
 export function controlClocks(clock: {
   readonly now: () => number | undefined;
   readonly aheadMs: () => number;

@@ -7,11 +7,14 @@ import { currentFormat } from './schedule-format.ts';
 /** Limits for searching a client's fields for a socket. Prisma's socket is eight objects deep. */
 const searchMax = { depth: 10, objects: 3000 };
 
-/** Knows which wrapped clients use sockets. Their requests are steps already, so wrapping them adds nothing. */
+/**
+ * Knows which wrapped clients use sockets. Their requests are steps already, so wrapping them adds
+ * nothing.
+ */
 export class SocketClients {
   /**
-   * The kinds of clients that are known to use a socket: the prototype of an instance, or the client itself if it is a
-   * function.
+   * The kinds of clients that are known to use a socket: the prototype of an instance, or the
+   * client itself if it is a function.
    */
   readonly #kinds = new WeakSet<object>();
   readonly #searched = new WeakSet<object>();
@@ -32,8 +35,8 @@ export class SocketClients {
 }
 
 /**
- * Whether an object has the shape of a database driver. Other objects, such as the user's repositories, may use a
- * socket in only some of their methods.
+ * Whether an object has the shape of a database driver. Other objects, such as the user's
+ * repositories, may use a socket in only some of their methods.
  */
 function looksLikeDriver(client: object): boolean {
   if (typeof client === 'function') return true;
@@ -46,13 +49,14 @@ function looksLikeDriver(client: object): boolean {
 }
 
 /**
- * Whether each class comes from a library. The key is its source text, because a test may redeclare its classes for
- * each schedule.
+ * Whether each class comes from a library. The key is its source text, because a test may redeclare
+ * its classes for each schedule.
  */
 const libraryClasses = new Map<string, boolean>();
 
 /**
- * Whether a client's class is the user's own. Even if such a client holds a socket, some of its methods may be fakes.
+ * Whether a client's class is the user's own. Even if such a client holds a socket, some of its
+ * methods may be fakes.
  */
 function isUsersOwn(client: object): boolean {
   if (!currentFormat().locatesDrivers || kindOf(client) === client) return false;
@@ -64,8 +68,8 @@ function isUsersOwn(client: object): boolean {
 }
 
 /**
- * The key under which to remember a client. For an instance, that is its prototype, because a test may create a new
- * client for each schedule.
+ * The key under which to remember a client. For an instance, that is its prototype, because a test
+ * may create a new client for each schedule.
  */
 function kindOf(client: object): object {
   const isInstance = typeof client !== 'function' && !('$transaction' in client);

@@ -3,12 +3,15 @@ import { actingTask, type Candidate, type ScheduleAction } from './choices.ts';
 import type { Task } from './task.ts';
 
 /**
- * A task that takes this many steps in a row must yield to the others. It may not be polling, so the search is then
- * incomplete.
+ * A task that takes this many steps in a row must yield to the others. It may not be polling, so
+ * the search is then incomplete.
  */
 const streakMax = 500;
 
-/** Tracks which task ran last in a schedule, and which tasks must yield because they seem to be polling. */
+/**
+ * Tracks which task ran last in a schedule, and which tasks must yield because they seem to be
+ * polling.
+ */
 export class Turns {
   /** The task that took the last step. */
   last: Task | undefined;
@@ -16,7 +19,10 @@ export class Turns {
   isLastLate = false;
   #streak = 0;
 
-  /** Makes the last task yield if it has taken too many steps in a row. Call this before the candidates are listed. */
+  /**
+   * Makes the last task yield if it has taken too many steps in a row. Call this before the
+   * candidates are listed.
+   */
   limit(): void {
     const { last } = this;
     if (last?.host.format.limitsTurns !== true || last.loops.loop !== undefined) return;
@@ -24,7 +30,8 @@ export class Turns {
   }
 
   /**
-   * Records that the last task has yielded, if it seems to be polling and another candidate comes before its next step.
+   * Records that the last task has yielded, if it seems to be polling and another candidate comes
+   * before its next step.
    */
   noteCandidates(candidates: readonly Candidate[]): void {
     const { last } = this;

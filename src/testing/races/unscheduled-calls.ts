@@ -1,6 +1,6 @@
 /**
- * Detects calls of tasks that the async hooks can't see, such as synchronous file writes, so that the search is
- * reported as incomplete.
+ * Detects calls of tasks that the async hooks can't see, such as synchronous file writes, so that
+ * the search is reported as incomplete.
  */
 import childProcess from 'node:child_process';
 import { createRequire, syncBuiltinESMExports } from 'node:module';
@@ -13,8 +13,8 @@ import { earlyClock, synchronousCall, type SearchNote } from './notes.ts';
 import { currentContext, ownTask } from './task.ts';
 
 /**
- * A synchronous function to watch. `what` names the resource that a call accesses, or returns undefined if the call is
- * harmless.
+ * A synchronous function to watch. `what` names the resource that a call accesses, or returns
+ * undefined if the call is harmless.
  */
 type Effect = readonly [
   holder: object,
@@ -23,8 +23,8 @@ type Effect = readonly [
 ];
 
 /**
- * Watches the synchronous calls that reach data outside the process. Tasks can't be interrupted between such calls,
- * although real processes can. Returns a function that ends the watch.
+ * Watches the synchronous calls that reach data outside the process. Tasks can't be interrupted
+ * between such calls, although real processes can. Returns a function that ends the watch.
  */
 export function watchSynchronousEffects(): () => void {
   const undo = listEffects().map(([holder, name, what]) => {
@@ -69,7 +69,10 @@ function listEffects(): readonly Effect[] {
   ];
 }
 
-/** The synchronous function of `node:fs` that is running, if any. The asynchronous ones use the same binding. */
+/**
+ * The synchronous function of `node:fs` that is running, if any. The asynchronous ones use the same
+ * binding.
+ */
 function synchronousFileCall(): string | undefined {
   const stack = callers();
   const end = stack.findIndex(({ file }) => !/^node:(?:internal\/)?fs/.test(file));
@@ -84,8 +87,8 @@ function effectsOfClass({ prototype }: { readonly prototype: object }, what: str
 }
 
 /**
- * The classes that loaded native addons export, such as that of `better-sqlite3`. Plain functions, such as hashes, are
- * skipped because they hold no database.
+ * The classes that loaded native addons export, such as that of `better-sqlite3`. Plain functions,
+ * such as hashes, are skipped because they hold no database.
  */
 function addonClasses(): readonly { readonly prototype: object }[] {
   const { cache } = createRequire(process.execPath);
@@ -96,8 +99,8 @@ function addonClasses(): readonly { readonly prototype: object }[] {
 }
 
 /**
- * Watches whether the user's code calls a clock that it saved before Faultline could wrap it. Returns a function that
- * ends the watch.
+ * Watches whether the user's code calls a clock that it saved before Faultline could wrap it.
+ * Returns a function that ends the watch.
  */
 export function watchEarlyClocks(note: (note: SearchNote) => void): () => void {
   const noteCall = () => {
@@ -118,8 +121,8 @@ export function watchEarlyClocks(note: (note: SearchNote) => void): () => void {
 }
 
 /**
- * Calls `onCall` whenever one of the functions is called. It uses breakpoints, so it also works for built-in functions.
- * Returns a function that stops watching.
+ * Calls `onCall` whenever one of the functions is called. It uses breakpoints, so it also works for
+ * built-in functions. Returns a function that stops watching.
  */
 export function watchCalls(functions: readonly object[], onCall: () => void): () => void {
   const session = new (process.getBuiltinModule('node:inspector').Session)();

@@ -9,8 +9,8 @@ import type { Access } from './access.ts';
 /** The {@link World} of one schedule. */
 export class ScheduledWorld implements World {
   /**
-   * Whether the test defines steps itself, as with `wrap` or `call`. Traffic that can't be scheduled is then a note
-   * instead of an error.
+   * Whether the test defines steps itself, as with `wrap` or `call`. Traffic that can't be
+   * scheduled is then a note instead of an error.
    */
   hasOwnSteps = false;
   readonly #schedule: Schedule;
@@ -95,7 +95,9 @@ export class ScheduledWorld implements World {
     await Promise.all(started.map(([name, task]) => this.#schedule.run(name, task, how)));
   };
 
-  /** Runs an operation as a step of the calling task. Outside of tasks, the operation runs at once. */
+  /**
+   * Runs an operation as a step of the calling task. Outside of tasks, the operation runs at once.
+   */
   async #step<Value>({ operation, ...call }: OwnOperation<Value>): Promise<Value> {
     this.hasOwnSteps = true;
     const task = callingTask();

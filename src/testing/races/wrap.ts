@@ -31,12 +31,15 @@ import {
 
 type AnyFunction = (this: unknown, ...args: unknown[]) => unknown;
 
-/** How a function delivers its result: synchronously, through a promise, or through a Node-style callback. */
+/**
+ * How a function delivers its result: synchronously, through a promise, or through a Node-style
+ * callback.
+ */
 type CallStyle = 'sync' | 'async' | 'callback';
 
 /**
- * The call style learned for each function. The key is its source text, because a test recreates its fakes for each
- * schedule.
+ * The call style learned for each function. The key is its source text, because a test recreates
+ * its fakes for each schedule.
  */
 const callStyles = new Map<string, CallStyle>();
 const callStyleKeys = new WeakMap<object, string>();
@@ -44,8 +47,8 @@ const callStyleKeys = new WeakMap<object, string>();
 const originals = new WeakMap<object, object>();
 
 /**
- * The symbol-named methods that `using` and `for await` call. Other symbol-named methods only describe or convert an
- * object.
+ * The symbol-named methods that `using` and `for await` call. Other symbol-named methods only
+ * describe or convert an object.
  */
 const implicitMethods = new Set<PropertyKey>([
   Symbol.dispose,
@@ -61,13 +64,13 @@ const listens = /^(?:on|once|off|subscribe|watch\w*|(?:add|prepend|remove)\w*Lis
 const removes = /^(?:off|remove\w*Listener)$/;
 
 /**
- * Turns the asynchronous calls of a client without a socket, such as PGlite or a fake, into steps. Only calls made
- * while tasks run are steps. Calls that the client makes internally run at once.
+ * Turns the asynchronous calls of a client without a socket, such as PGlite or a fake, into steps.
+ * Only calls made while tasks run are steps. Calls that the client makes internally run at once.
  */
 export class ClientWrapper {
   /**
-   * Whether a call turned out to be misclassified, as a step or as not a step, after it had begun. The schedule must
-   * then be repeated.
+   * Whether a call turned out to be misclassified, as a step or as not a step, after it had begun.
+   * The schedule must then be repeated.
    */
   hasLearned = false;
   /** Whether any wrapped client is PGlite, which has only one connection. */
@@ -80,14 +83,14 @@ export class ClientWrapper {
   /** The functions that have written to a socket, by their {@link callStyleKey}. */
   readonly #socketFunctions = new Set<string>();
   /**
-   * For each callback and task, the wrapper that is passed to the client instead. It is cached so that `on` and `off`
-   * get the same function.
+   * For each callback and task, the wrapper that is passed to the client instead. It is cached so
+   * that `on` and `off` get the same function.
    */
   readonly #callbacks = new WeakMap<object, WeakMap<Task, AnyFunction>>();
   readonly #lastCallbacks = new WeakMap<object, AnyFunction>();
   /**
-   * The path by which the test reached each client. For example, `1 2.users.find` is the first search, its second call
-   * of `wrap`, and then two keys.
+   * The path by which the test reached each client. For example, `1 2.users.find` is the first
+   * search, its second call of `wrap`, and then two keys.
    */
   readonly #paths = new WeakMap<object, string>();
   readonly #search = (searchCount += 1);
@@ -103,8 +106,8 @@ export class ClientWrapper {
     if (types.isMap(client) || types.isSet(client)) currentHost()?.note(wrappedData);
     this.hasOneConnection ||= hasProperties(client) && 'execProtocolRaw' in client;
     const path = this.#nextRoot();
-    // Wrap any plain object, even if it doesn't look like a client: a container may expose its clients through getters,
-    // which `hasPart` doesn't call.
+    // Wrap any plain object, even if it doesn't look like a client: a container may expose its
+    // clients through getters, which `hasPart` doesn't call.
     if (hasUserFields(client) && currentFormat().wrapsIndirectCalls)
       return this.#proxy(client, path) as Client;
     return this.#wrapped(client, path, isClient) as Client;
@@ -212,15 +215,15 @@ export class ClientWrapper {
 
   #object(client: object): object {
     const methods = new Map<PropertyKey, { readonly from: unknown; readonly method: object }>();
-    // A proxy must return the exact values of a frozen target, so proxy an object that inherits from the client
-    // instead.
+    // A proxy must return the exact values of a frozen target, so proxy an object that inherits
+    // from the client instead.
     const target = Object.isFrozen(client) ? (Object.create(client) as object) : client;
     return new Proxy(target, {
       get: (_, name) => {
         const value: unknown = Reflect.get(client, name, client);
         if (typeof value !== 'function') {
-          // Inside an object with methods, wrap only obvious clients, because its fields are mostly data. Inside a
-          // container, wrap anything with methods.
+          // Inside an object with methods, wrap only obvious clients, because its fields are mostly
+          // data. Inside a container, wrap anything with methods.
           const isInner = hasProperties(value) && hasMethods(client) ? hasAsyncMethods : isClient;
           return this.#wrapped(value, this.#pathOf(client, name), isInner);
         }
@@ -324,8 +327,8 @@ export class ClientWrapper {
   }
 
   /**
-   * Gives a spy or a bound method a {@link callStyleKey} of its own, because all such functions have the same source
-   * text.
+   * Gives a spy or a bound method a {@link callStyleKey} of its own, because all such functions
+   * have the same source text.
    */
   #nameOpaque({ run, self, name }: MadeCall): void {
     // A test may change the implementation of a spy between two calls.
@@ -336,8 +339,8 @@ export class ClientWrapper {
   }
 
   /**
-   * Skips a killed task's call. The task keeps running so that it closes its real connections, but its calls must not
-   * reach a fake.
+   * Skips a killed task's call. The task keeps running so that it closes its real connections, but
+   * its calls must not reach a fake.
    */
   #skip(task: Task, made: MadeCall): unknown {
     const { run, self, args, name } = made;
@@ -359,8 +362,8 @@ export class ClientWrapper {
     );
     const value = run.apply(self, given);
     noteIfOutside(name, value);
-    // Treat a thenable result as a socket client: a knex transaction begins before it is awaited, and may not hold its
-    // socket yet.
+    // Treat a thenable result as a socket client: a knex transaction begins before it is awaited,
+    // and may not hold its socket yet.
     const isRequest = task?.host.format.locatesDrivers && hasUserFields(value) && 'then' in value;
     if (isRequest) this.#socketClients.add(value);
     const isOfTest = task === undefined && currentContext() === undefined;
@@ -459,8 +462,8 @@ export class ClientWrapper {
       }
       return inTask(...results);
     };
-    // Pass a placeholder that unwraps to `watched`, so that `watched` runs in the client's context. That distinguishes
-    // this call's answer from an event that another call causes.
+    // Pass a placeholder that unwraps to `watched`, so that `watched` runs in the client's context.
+    // That distinguishes this call's answer from an event that another call causes.
     const bare = () => undefined;
     originals.set(bare, watched);
     returned.value = begin(args.with(-1, bare));
@@ -474,8 +477,8 @@ export class ClientWrapper {
   }
 
   /**
-   * Wraps the result of a call. If an asynchronous call returns a connection, that connection is closed when the task
-   * is killed.
+   * Wraps the result of a call. If an asynchronous call returns a connection, that connection is
+   * closed when the task is killed.
    */
   #received(task: Task | undefined, { run, self, name }: MadeCall, value: unknown): unknown {
     if (task !== undefined && isClient(value)) this.#closeWithTask(task, value);
@@ -500,8 +503,8 @@ export class ClientWrapper {
   }
 
   /**
-   * Converts an argument before it is passed to a client: unwraps a wrapped object, and binds a callback to the task's
-   * context.
+   * Converts an argument before it is passed to a client: unwraps a wrapped object, and binds a
+   * callback to the task's context.
    */
   #argument(task: Task, arg: unknown): unknown {
     if (typeof arg !== 'function' || originals.has(arg) || isClass(arg)) return original(arg);
@@ -509,8 +512,8 @@ export class ClientWrapper {
     this.#callbacks.set(arg, known);
     const inTask: AnyFunction = (...args) => {
       if (task.state === 'killed' && !task.host.format.closesFakes) {
-        // Skip a killed task's callback. If the task's own call awaits it, that call must fail or hang. For another
-        // task's event, it is like a removed listener.
+        // Skip a killed task's callback. If the task's own call awaits it, that call must fail or
+        // hang. For another task's event, it is like a removed listener.
         if (ownTask() === task) return untilKilled(task, Promise.resolve());
         return types.isAsyncFunction(arg) ? Promise.resolve() : undefined;
       }
@@ -528,8 +531,8 @@ export class ClientWrapper {
   }
 
   /**
-   * The wrapper that the client last received for a callback, so that the test can remove a listener that a task has
-   * added.
+   * The wrapper that the client last received for a callback, so that the test can remove a
+   * listener that a task has added.
    */
   #knownCallback(arg: unknown): AnyFunction | undefined {
     return typeof arg === 'function' ? this.#lastCallbacks.get(arg) : undefined;
@@ -548,7 +551,10 @@ interface MadeCall {
   readonly name: string;
 }
 
-/** Reports an asynchronous call of code that no task has started. The test runner may use an intercepted module, too. */
+/**
+ * Reports an asynchronous call of code that no task has started. The test runner may use an
+ * intercepted module, too.
+ */
 function noteIfOutside(name: string, result: unknown): void {
   if (!types.isPromise(result) || !isOutside()) return;
   const file = callers()[0]?.file ?? 'node:';
@@ -556,8 +562,8 @@ function noteIfOutside(name: string, result: unknown): void {
 }
 
 /**
- * If a callback returns a wrapped lazy query, makes that query a step of the task, although the client is what awaits
- * it.
+ * If a callback returns a wrapped lazy query, makes that query a step of the task, although the
+ * client is what awaits it.
  */
 function awaitedInTask(task: Task, query: unknown): unknown {
   if (!hasProperties(query) || !originals.has(query) || !('then' in query)) return query;
@@ -572,15 +578,16 @@ function awaitedInTask(task: Task, query: unknown): unknown {
 }
 
 /**
- * Whether an object comes from `fs.promises.open`. Node doesn't export the class `FileHandle`, so this checks its name.
+ * Whether an object comes from `fs.promises.open`. Node doesn't export the class `FileHandle`, so
+ * this checks its name.
  */
 function isFileHandle(client: object): boolean {
   return client instanceof EventEmitter && client.constructor.name === 'FileHandle';
 }
 
 /**
- * Whether a promise is probably a lazy query, which starts only when awaited: a subclass of `Promise` with extra
- * methods.
+ * Whether a promise is probably a lazy query, which starts only when awaited: a subclass of
+ * `Promise` with extra methods.
  */
 function isLazy(promise: object): boolean {
   const { constructor } = promise;
@@ -597,8 +604,8 @@ function queryName(query: object): string {
 }
 
 /**
- * The key under which a function's call style is remembered. Calls with a callback get a separate key, because the same
- * function may return a promise without one.
+ * The key under which a function's call style is remembered. Calls with a callback get a separate
+ * key, because the same function may return a promise without one.
  */
 function callStyleKey(run: AnyFunction, args: readonly unknown[]): string {
   let text = callStyleKeys.get(run);
@@ -614,7 +621,10 @@ function declaredCallStyle(run: AnyFunction): CallStyle {
   return types.isAsyncFunction(run) || run.name === 'fetch' ? 'async' : 'sync';
 }
 
-/** Unwraps a wrapped client, or the wrapped clients in an array. Other values are returned unchanged. */
+/**
+ * Unwraps a wrapped client, or the wrapped clients in an array. Other values are returned
+ * unchanged.
+ */
 function original(value: unknown): unknown {
   if (Array.isArray(value) && value.some((item) => hasProperties(item) && originals.has(item))) {
     return value.map(original);

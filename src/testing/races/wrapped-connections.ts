@@ -1,6 +1,6 @@
 /**
- * Closes the real connections of a killed task, as the operating system does for a killed process. A fake is never closed,
- * because its `close` or `release` may do work that a killed task can't.
+ * Closes the real connections of a killed task, as the operating system does for a killed process.
+ * A fake is never closed, because its `close` or `release` may do work that a killed task can't.
  */
 import { EventEmitter } from 'node:events';
 import { replaceFunction } from '../../base/global-wrappers.ts';
@@ -10,18 +10,27 @@ import { killedMessage, ownTask, runIn, type Task } from './task.ts';
 
 type Method = (this: unknown, ...args: unknown[]) => unknown;
 
-/** The names of methods that close a connection or end a transaction object, the most thorough first. */
+/**
+ * The names of methods that close a connection or end a transaction object, the most thorough
+ * first.
+ */
 const closers = ['destroy', 'release', 'rollback', 'disconnect', 'end', 'close'];
-/** The names of methods that abort a transaction, for sessions that would keep it open when closed. */
+/**
+ * The names of methods that abort a transaction, for sessions that would keep it open when closed.
+ */
 const aborters = ['rollbackTransaction', 'abortTransaction'];
 
-/** The connections that tasks have opened. `forget` cancels closing the connection when its task is killed. */
+/**
+ * The connections that tasks have opened. `forget` cancels closing the connection when its task is
+ * killed.
+ */
 const opened = new WeakMap<object, { readonly forget: () => void; readonly isDriver: boolean }>();
 
 /**
  * Closes a connection when the task is killed: its transaction rolls back.
  *
- * @param isDriver - False for the user's own wrapper around a connection, which is closed only after the test.
+ * @param isDriver - False for the user's own wrapper around a connection, which is closed only
+ *   after the test.
  */
 export function closeWithTask(task: Task, client: object, isDriver: boolean): void {
   if (opened.has(client) || methodOf(client, closers) === undefined) return;
@@ -35,9 +44,9 @@ export function closeWithTask(task: Task, client: object, isDriver: boolean): vo
 }
 
 /**
- * Tells each task which connections it has taken from the pools of `pg` and `mysql2`, and so of the ORMs on top of
- * them. A killed task may never return them, and closing the socket doesn't free its slot in the pool. Returns a
- * function that ends the watch.
+ * Tells each task which connections it has taken from the pools of `pg` and `mysql2`, and so of the
+ * ORMs on top of them. A killed task may never return them, and closing the socket doesn't free its
+ * slot in the pool. Returns a function that ends the watch.
  */
 export function watchCheckouts(isDriver: (client: object) => boolean): () => void {
   const holders = new WeakMap<object, Task>();
@@ -49,7 +58,8 @@ export function watchCheckouts(isDriver: (client: object) => boolean): () => voi
     task.checkouts.set(client, () => {
       if (!isDriver(client)) return;
       void runIn('scheduler', () => close(client, closers));
-      // Closing may interrupt a query, which then releases the connection a second time. `pg` would throw for that.
+      // Closing may interrupt a query, which then releases the connection a second time. `pg` would
+      // throw for that.
       Reflect.set(client, 'release', () => undefined);
     });
   };
@@ -78,9 +88,9 @@ export function noteCall(client: object, method: string): void {
 }
 
 /**
- * Wraps the result of a task's callback for the client that awaits it. If the task is killed, a real transaction gets
- * an error, so that it rolls back. A fake waits until the test is over, because its `finally` blocks would otherwise
- * clean up after the killed task.
+ * Wraps the result of a task's callback for the client that awaits it. If the task is killed, a
+ * real transaction gets an error, so that it rolls back. A fake waits until the test is over,
+ * because its `finally` blocks would otherwise clean up after the killed task.
  */
 export function untilKilled(task: Task, result: PromiseLike<unknown>): Promise<unknown> {
   const rollsBack = task.host.format.closesFakes || callers().some(isTransaction);
@@ -95,7 +105,8 @@ export function untilKilled(task: Task, result: PromiseLike<unknown>): Promise<u
     await end.promise;
     forget();
     if (task.state !== 'killed') return result;
-    // The transaction that has called back may be gone from the stack, but it still awaits the result.
+    // The transaction that has called back may be gone from the stack, but it still awaits the
+    // result.
     if (!rollsBack && !task.host.isOver && !awaiters().some(isTransaction))
       await new Promise<void>((resolve) => task.postponed.push(resolve));
     // Avoid an unhandled rejection: a client may ignore the result of a listener.
@@ -106,18 +117,24 @@ export function untilKilled(task: Task, result: PromiseLike<unknown>): Promise<u
   return outcome;
 }
 
-/** Whether a function belongs to a transaction of PGlite or of a database library, which ends only with its callback. */
+/**
+ * Whether a function belongs to a transaction of PGlite or of a database library, which ends only
+ * with its callback.
+ */
 function isTransaction({ file, name }: Caller): boolean {
   return isLibrary(file) && /pglite|transaction/i.test(file + name);
 }
 
-/** A killed task that uses the stub results of skipped calls this often is assumed to be in an endless loop. */
+/**
+ * A killed task that uses the stub results of skipped calls this often is assumed to be in an
+ * endless loop.
+ */
 const stubUsesMax = 1000;
 const stubUses = new WeakMap<Task, number>();
 
 /**
- * A stub for the result of a synchronous call that a killed task has skipped. It allows any use, so that
- * `metrics.counter('done').add()` doesn't keep a `finally` block from closing a connection.
+ * A stub for the result of a synchronous call that a killed task has skipped. It allows any use, so
+ * that `metrics.counter('done').add()` doesn't keep a `finally` block from closing a connection.
  */
 export function stubResult(task: Task): unknown {
   const count = (stubUses.get(task) ?? 0) + 1;
@@ -133,7 +150,10 @@ export function stubResult(task: Task): unknown {
   });
 }
 
-/** Ends a driver's connection that a task has opened, as a broken network does. The task may still release it. */
+/**
+ * Ends a driver's connection that a task has opened, as a broken network does. The task may still
+ * release it.
+ */
 export async function breakConnection(client: object): Promise<void> {
   if (opened.get(client)?.isDriver)
     await runIn('scheduler', () => close(client, [...aborters, 'destroy', 'end', 'close']));

@@ -3,7 +3,10 @@ import type { Change } from '../../engine/verdict/trace.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { TraceFileStep } from './trace-file.ts';
 
-/** A clock drift as earlier versions stored it: as a step of its own, instead of as a part of a tick. */
+/**
+ * A clock drift as earlier versions stored it: as a step of its own, instead of as a part of a
+ * tick.
+ */
 interface EarlierDrift {
   readonly kind: 'drift';
   readonly process: string;
@@ -49,7 +52,10 @@ function isSameField(one: Change, other: Change): boolean {
   return one.process === other.process && one.field === other.field;
 }
 
-/** The model as earlier versions counted its clock errors: a wrong start was free, and clocks could share an error. */
+/**
+ * The model as earlier versions counted its clock errors: a wrong start was free, and clocks could
+ * share an error.
+ */
 export function withEarlierClockErrors(model: Model): Model {
   return { ...model, hasFreeOffsets: true, ticksPerError: 1 };
 }

@@ -1,6 +1,6 @@
 /**
- * Rebuilds the ready-made servers and the sessions as earlier versions of Faultline had them, so that old trace files and
- * links still replay.
+ * Rebuilds the ready-made servers and the sessions as earlier versions of Faultline had them, so
+ * that old trace files and links still replay.
  */
 import { FaultlineError } from '../../base/errors.ts';
 import { hasSessions } from '../../engine/system/sessions.ts';
@@ -12,7 +12,10 @@ import type { Role } from '../../protocol/role.ts';
 import { withChangedRoles } from '../../protocol/server-crashes.ts';
 import type { ServerTraits, ServerVersion } from '../../protocol/server.ts';
 
-/** The earlier versions of the rules for servers, oldest first. Files record a version by its number from 1, and the current rules have the next number. */
+/**
+ * The earlier versions of the rules for servers, oldest first. Files record a version by its number
+ * from 1, and the current rules have the next number.
+ */
 const versions: readonly ServerVersion[] = [
   'beforeConnections',
   'beforeRestoredWatches',
@@ -24,10 +27,14 @@ const versions: readonly ServerVersion[] = [
 
 const currentStamp = versions.length + 1;
 
-/** The version of the rules that a trace or a link of a model records. Undefined without servers and sessions. */
+/**
+ * The version of the rules that a trace or a link of a model records. Undefined without servers and
+ * sessions.
+ */
 export function rulesStampOf({ processes }: Model): number | undefined {
   const affected = processes.find(followsServerRules);
-  // The models of `faultline run` and of logs have no connections. That isn't a version of the rules, so they record none.
+  // The models of `faultline run` and of logs have no connections. That isn't a version of the
+  // rules, so they record none.
   if (affected === undefined || (affected.revivesSessions && !affected.rules)) return undefined;
   return affected.rules === undefined ? currentStamp : versions.indexOf(affected.rules) + 1;
 }
@@ -52,7 +59,10 @@ export function withStampedRules(protocol: Protocol, stamp: number): Protocol {
   );
 }
 
-/** The protocol of a model under each earlier version of the server rules that affects it, newest first. Try these for a file without `serverRules`. */
+/**
+ * The protocol of a model under each earlier version of the server rules that affects it, newest
+ * first. Try these for a file without `serverRules`.
+ */
 export function withEarlierServers({ protocol, processes, faults }: Model): readonly Protocol[] {
   const mayCrash = limitOf(faults.crash) > 0;
   const mayStop = mayCrash || limitOf(faults.pause) > 0;
@@ -82,9 +92,11 @@ export function withServerVersion(protocol: Protocol, rules: ServerVersion): Pro
     const traits: ServerTraits = {
       ...withoutLag,
       connection: connection && { ...connection, repeatsRequests: true },
-      // In that version, messages and watches survived a crash of the server, and a request could see an overdue key.
+      // In that version, messages and watches survived a crash of the server, and a request could
+      // see an overdue key.
       ...(isAtMost('beforeCrashes') && { connection: undefined, expiresOnRequest: undefined }),
-      // In that version, a restart closed no connection and reset the timers, and a reply could precede its write.
+      // In that version, a restart closed no connection and reset the timers, and a reply could
+      // precede its write.
       ...(isAtMost('beforeRestarts') && {
         withRestarts: undefined,
         storesTimers: false,
@@ -102,7 +114,10 @@ export function withServerVersion(protocol: Protocol, rules: ServerVersion): Pro
   });
 }
 
-/** A warning if a model has earlier versions of servers, because a check may no longer find its runs. */
+/**
+ * A warning if a model has earlier versions of servers, because a check may no longer find its
+ * runs.
+ */
 export function earlierServerNotes({ processes }: Model): readonly string[] {
   const earlier = processes.filter(
     (one) => one.rules !== undefined && hasEarlierRules(one) && followsServerRules(one),
@@ -114,7 +129,10 @@ export function earlierServerNotes({ processes }: Model): readonly string[] {
   ];
 }
 
-/** A ready-made server with no rules about the order of its messages, of their lists, or of its timers. */
+/**
+ * A ready-made server with no rules about the order of its messages, of their lists, or of its
+ * timers.
+ */
 export function withoutOrder(role: Role): Role {
   const { server } = role;
   if (server === undefined) return role;

@@ -41,8 +41,8 @@ export interface KnownProcess extends Pick<ProcessRecord, 'id' | 'role' | 'conte
 }
 
 /**
- * A condition on a process or the network, from one variable of the trace. It returns the differences from a
- * state of the model.
+ * A condition on a process or the network, from one variable of the trace. It returns the
+ * differences from a state of the model.
  */
 export type Agreement =
   | {
@@ -64,10 +64,11 @@ export type Agreement =
 /**
  * Converts a state of an ITF trace to conditions on a state of the model.
  *
- * A variable counts if its name is that of a process, `messages`, `faults` or `partition`, or that of a role
- * with a map by process. Module prefixes of Quint are ignored. The value of a process is a state, such as
- * `"working"` or `{ "working": "voting" }`, or a record with fields of `ProcessRecord` or the context. Only
- * the given context keys count. A state can be given without its inner states.
+ * A variable counts if its name is that of a process, `messages`, `faults` or `partition`, or that
+ * of a role with a map by process. Module prefixes of Quint are ignored. The value of a process is
+ * a state, such as `"working"` or `{ "working": "voting" }`, or a record with fields of
+ * `ProcessRecord` or the context. Only the given context keys count. A state can be given without
+ * its inner states.
  *
  * @param processes - In the order of the model, each with the context of any state.
  * @returns An empty list if no variable is known.
@@ -174,7 +175,8 @@ function processDifferences(says: ItfValue, actual: ProcessRecord): readonly Itf
       case 'paused':
         return differences(value, actual.paused ?? false, where);
       case 'ahead':
-        // `ahead` isn't compared: it follows from the other data, and older traces count it differently.
+        // `ahead` isn't compared: it follows from the other data, and older traces count it
+        // differently.
         return [];
       case 'alive':
       case 'role':
@@ -299,8 +301,8 @@ export interface KeyedState {
 type ProcessAgreement = Extract<Agreement, { readonly kind: 'process' }>;
 
 /**
- * The states of a system, with cached successors and differences. Differences are cached by local state,
- * because processes have few of them.
+ * The states of a system, with cached successors and differences. Differences are cached by local
+ * state, because processes have few of them.
  */
 export class ModelStates {
   readonly #system: System;

@@ -19,7 +19,10 @@ export interface Link {
   readonly settings: Settings;
   /** The index of the initial state. */
   readonly initial: number;
-  /** For each step, the index of its action among the enabled ones, or minus the ticks of a stretch of time. */
+  /**
+   * For each step, the index of its action among the enabled ones, or minus the ticks of a stretch
+   * of time.
+   */
   readonly choices: readonly number[];
   /** The length of a tick in milliseconds, if the run divides the declared tick. */
   readonly tick?: number | undefined;
@@ -44,8 +47,8 @@ export const linkLengthMax = 2000;
 
 /**
  * Writes a link as the part of an address that starts with `#`, such as
- * `#two-phase-commit/tiny?m=vote-not-logged&t=0.3.1a&s=2&k=9c20f1`. Browsers don't send this part to a
- * server.
+ * `#two-phase-commit/tiny?m=vote-not-logged&t=0.3.1a&s=2&k=9c20f1`. Browsers don't send this part
+ * to a server.
  */
 export function linkText(link: Link): string {
   const { settings, initial, choices, selected, cycleStart, check, lesson, panes } = link;
@@ -117,7 +120,9 @@ export function linkIn(hash: string): Link | undefined {
   };
 }
 
-/** Reads the lesson and the stage of a link. Without a stage, the lesson starts at its first stage. */
+/**
+ * Reads the lesson and the stage of a link. Without a stage, the lesson starts at its first stage.
+ */
 function lessonIn(text = ''): Link['lesson'] {
   const [, id, stage = 0] = /^([^.]+)(?:\.(\d{1,3}))?$/.exec(text) ?? [];
   return id === undefined ? undefined : { id, stage: Number(stage) };
@@ -188,7 +193,10 @@ export const linkedBudgets = allFaultKinds.flatMap((kind) => {
   return [{ kind, part, name, letter: entry.linkLetter }];
 });
 
-/** The other settings of faults that a link can hold, by the names of their options. A switch is 0 or 1. */
+/**
+ * The other settings of faults that a link can hold, by the names of their options. A switch is 0
+ * or 1.
+ */
 export const linkedSettings = [
   { name: 'restart', letter: 'r', fault: 'crash', key: 'restart', isSwitch: true },
   { name: 'amnesia', letter: 'a', fault: 'crash', key: 'amnesia', isSwitch: false },
@@ -220,11 +228,14 @@ export interface Settings {
   readonly size: string | undefined;
   /** Parameter values. They override those of the size. */
   readonly parameters: Readonly<Record<string, string>>;
-  /** The maximum number of faults of each kind, and the {@link linkedSettings}. They override those of the protocol. */
+  /**
+   * The maximum number of faults of each kind, and the {@link linkedSettings}. They override those
+   * of the protocol.
+   */
   readonly budgets: Readonly<Partial<Record<(typeof linkedValues)[number]['name'], number>>>;
   /**
-   * Partitions in addition to those that the protocol declares: for each, the ids of the processes on one side. Those that
-   * the model doesn't have are ignored.
+   * Partitions in addition to those that the protocol declares: for each, the ids of the processes
+   * on one side. Those that the model doesn't have are ignored.
    */
   readonly walls?: readonly (readonly string[])[] | undefined;
   /** The name of a mutation. Undefined for the correct protocol. */
@@ -268,7 +279,9 @@ export function choicesOf(protocol: Protocol, settings: Settings): ModelChoices 
   };
 }
 
-/** The partition fault of a model, extended by the partitions that the user has drawn in the lab. */
+/**
+ * The partition fault of a model, extended by the partitions that the user has drawn in the lab.
+ */
 function partitionWith(
   { processes, faults: { partition } }: Model,
   budget: number | undefined,
@@ -285,7 +298,8 @@ function partitionWith(
 }
 
 /**
- * The settings of a link that was stored before the protocol had all its parameters, or while its mutation had other parameters.
+ * The settings of a link that was stored before the protocol had all its parameters, or while its
+ * mutation had other parameters.
  *
  * @returns Undefined if the link has values for all parameters with a `legacy` value.
  */
@@ -308,8 +322,8 @@ export function legacySettings(protocol: Protocol, settings: Settings): Settings
 /**
  * Finds the shortest settings for a model.
  *
- * @returns `isExact` is false if no settings describe the model, for example because its network has another
- * order. The settings then use the protocol's network, faults and time.
+ * @returns `isExact` is false if no settings describe the model, for example because its network
+ *   has another order. The settings then use the protocol's network, faults and time.
  */
 export function settingsOf(
   given: Model,
@@ -408,7 +422,8 @@ function budgetChoices(
     linkedBudgets.flatMap(({ kind, name, ...linked }) => {
       const max = budgets[name];
       if (linked.part !== part || max === undefined) return [];
-      // A chosen budget under `network` replaces the declared one, so its other fields are copied here. Budgets under `faults` are merged later.
+      // A chosen budget under `network` replaces the declared one, so its other fields are copied
+      // here. Budgets under `faults` are merged later.
       return [[name, { ...(part === 'network' && budgetOf(plain, kind)), max }]];
     }),
   );

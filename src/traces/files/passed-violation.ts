@@ -9,8 +9,9 @@ import { aboutProperty } from './trace-file.ts';
 import type { TraceProperty } from '../simulation/explain-trace.ts';
 
 /**
- * The start of a trace, up to the first state or step that violates a safety property. A run that was logged or played can
- * pass through a violation and end without one. Violations that the protocol declares don't count.
+ * The start of a trace, up to the first state or step that violates a safety property. A run that
+ * was logged or played can pass through a violation and end without one. Violations that the
+ * protocol declares don't count.
  *
  * @returns Undefined if there is no such violation.
  *
@@ -41,7 +42,10 @@ export function upToViolation(
   return undefined;
 }
 
-/** Whether a property is `alwaysReachable`, and the search for its goal from the end of a trace gives up. */
+/**
+ * Whether a property is `alwaysReachable`, and the search for its goal from the end of a trace
+ * gives up.
+ */
 export function isTrapUnproven(trace: Trace, name: string): boolean {
   const property = trace.model.protocol.properties[name];
   if (!hasTrait(property, 'needsGoalSearch')) return false;

@@ -25,8 +25,8 @@ import type { TraceProperty } from '../simulation/explain-trace.ts';
 /** The options for replaying a trace of another tool. */
 export interface ReplayItfOptions extends ModelChoices {
   /**
-   * The maximum number of hidden steps between two states of the trace, 1 by default. Two states can always
-   * be the same state of the model.
+   * The maximum number of hidden steps between two states of the trace, 1 by default. Two states
+   * can always be the same state of the model.
    */
   readonly hiddenSteps?: number | undefined;
 }
@@ -42,14 +42,14 @@ export interface ReplayedItf {
 }
 
 /**
- * Finds the steps between the states of a trace that another tool has written. It uses the variables that are
- * named like a process or a role, and `messages` and `faults`.
+ * Finds the steps between the states of a trace that another tool has written. It uses the
+ * variables that are named like a process or a role, and `messages` and `faults`.
  *
  * @param itf - Read by `anyTraceFromJson`.
- * @returns A shortest trace through matching states, replayed through XState. If it passes through a violation and ends
- * without one, it is cut off there.
- * @throws FaultlineError `FL504` if no variable is known or no steps connect the states. `FL1xx` for an
- * invalid choice.
+ * @returns A shortest trace through matching states, replayed through XState. If it passes through
+ *   a violation and ends without one, it is cut off there.
+ * @throws FaultlineError `FL504` if no variable is known or no steps connect the states. `FL1xx`
+ *   for an invalid choice.
  *
  * @example
  * const states = [{ coordinator: 'init' }, { coordinator: 'waiting' }];
@@ -180,12 +180,14 @@ const stopsMax = 300_000;
 /**
  * Finds a shortest path through matching states, with as few hidden steps as possible.
  *
- * Between two states of the trace, the model can stay in its state, take a step, or take hidden steps.
+ * Between two states of the trace, the model can stay in its state, take a step, or take hidden
+ * steps.
  *
- * @throws FaultlineError `FL504` if there is none, with the first unreachable state and the closest match, or
- * if too many states match.
+ * @throws FaultlineError `FL504` if there is none, with the first unreachable state and the closest
+ *   match, or if too many states match.
  *
- * Cost: for each state of the trace, the states within `hiddenSteps` + 1 steps of the previous matches.
+ * Cost: for each state of the trace, the states within `hiddenSteps` + 1 steps of the previous
+ * matches.
  */
 function matchStates(system: System, wanted: Wanted): Path {
   return new Matcher(system, wanted).way();
@@ -222,8 +224,8 @@ class Matcher {
   }
 
   /**
-   * The states within the allowed number of steps from the matches, including the matches. Each one has its
-   * shortest path from an initial state.
+   * The states within the allowed number of steps from the matches, including the matches. Each one
+   * has its shortest path from an initial state.
    */
   #around(matches: readonly Stop[], index: number): readonly Stop[] {
     const best = new Map<string, Stop>();

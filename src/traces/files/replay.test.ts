@@ -356,7 +356,9 @@ function problemOf(file: TraceFile): string {
   return 'nothing';
 }
 
-/** Sends fewer messages on path x than on path y, and one of them with its fields in reverse order. */
+/**
+ * Sends fewer messages on path x than on path y, and one of them with its fields in reverse order.
+ */
 const walker = setup({
   types: {
     context: {} as { readonly rests: number },

@@ -32,8 +32,8 @@ import { withLostValues, type ItfTrace, type TraceFile, type TraceFileStep } fro
 type NamedProperty = Property & { readonly name: string };
 
 /**
- * The replayed steps and their states. The arrays grow in place, because copying them for each step would
- * cost n².
+ * The replayed steps and their states. The arrays grow in place, because copying them for each step
+ * would cost n².
  */
 interface Path {
   /** The states, one more than there are steps. */
@@ -43,16 +43,18 @@ interface Path {
 }
 
 /**
- * Replays a trace file with the current version of the protocol. It uses the file's parameters, mutation,
- * network and faults, and takes each step first in the compiled system and then with XState's public
- * `transition`. Ready-made servers follow the version in `serverRules`. Without it, each earlier version is tried.
- * It also accepts clocks that start wrong beyond the fault budgets, as earlier versions did.
+ * Replays a trace file with the current version of the protocol. It uses the file's parameters,
+ * mutation, network and faults, and takes each step first in the compiled system and then with
+ * XState's public `transition`. Ready-made servers follow the version in `serverRules`. Without it,
+ * each earlier version is tried. It also accepts clocks that start wrong beyond the fault budgets,
+ * as earlier versions did.
  *
  * @param given - Read by `traceFromJson`.
- * @returns The trace. It still violates or witnesses the property of the file. If the file has no property,
- * it was saved for an error in the spec, and the trace no longer causes that error.
- * @throws FaultlineError `FL503` if a step isn't possible or the trace no longer shows the property. `FL1xx`
- * if the model can't be made. If the file has no property, the error in the spec to which the trace leads.
+ * @returns The trace. It still violates or witnesses the property of the file. If the file has no
+ *   property, it was saved for an error in the spec, and the trace no longer causes that error.
+ * @throws FaultlineError `FL503` if a step isn't possible or the trace no longer shows the
+ *   property. `FL1xx` if the model can't be made. If the file has no property, the error in the
+ *   spec to which the trace leads.
  */
 export function replayTrace(protocol: Protocol, given: TraceFile): Trace {
   const file = given.version === 1 ? given : { ...given, ...withLostValues(given) };
@@ -73,7 +75,8 @@ export function replayTrace(protocol: Protocol, given: TraceFile): Trace {
       try {
         return verifiedTrace(earlier, file, property);
       } catch (other) {
-        // A file without a property is meant to lead to an error in the spec, so that error is the result.
+        // A file without a property is meant to lead to an error in the spec, so that error is the
+        // result.
         if (property === undefined && !isUnfit(other)) throw other;
       }
     }
@@ -108,7 +111,10 @@ function verifiedTrace(model: Model, file: TraceFile, property: NamedProperty | 
   return trace;
 }
 
-/** Replays a file in a system. Undefined if the trace doesn't violate or witness the file's property. */
+/**
+ * Replays a file in a system. Undefined if the trace doesn't violate or witness the file's
+ * property.
+ */
 function replayed(
   system: System,
   file: TraceFile,
@@ -143,23 +149,27 @@ function propertyOf(protocol: Protocol, { property }: TraceFile): NamedProperty 
 }
 
 /**
- * Makes the model that the file describes. Its network and faults are complete, so no defaults are added.
+ * Makes the model that the file describes. Its network and faults are complete, so no defaults are
+ * added.
  */
 function modelFor(protocol: Protocol, file: TraceFile): Model {
   const { mutation, network, faults, time = untimed, ticksPerError } = file;
   const parameters = { ...legacyValues(protocol.parameters), ...file.parameters };
   const plain = modelOf(withRoomFor(protocol, parameters), { parameters, mutation });
-  // The chart of a ready-made server depends on which processes can crash, which an option may have changed.
+  // The chart of a ready-made server depends on which processes can crash, which an option may have
+  // changed.
   const model = plain.processes.some(({ server }) => server)
     ? withServersUnder(plain, faults)
     : plain;
   const roles = Object.keys(protocol.rolesFor(model.parameters));
-  // The limit on delayMax protects searches. In a trace with fine ticks, delayMax may be far higher.
+  // The limit on delayMax protects searches. In a trace with fine ticks, delayMax may be far
+  // higher.
   const limited = time.delayMax ? { ...time, delayMax: 1 } : time;
   validateFailures({ roles, processes: model.processes, network, faults, time: limited });
   const hasOwnClocks = file.start.now !== undefined && time.horizon === undefined;
   const described = { ...model, network, faults, time, ...(hasOwnClocks && { clocks: {} }) };
-  // Only the trace's own property may make states record faults. Otherwise, a cycle with a fault might not return to its first state.
+  // Only the trace's own property may make states record faults. Otherwise, a cycle with a fault
+  // might not return to its first state.
   const own = protocol.properties[file.property?.name ?? ''] ?? {};
   return withFlags(
     { ...described, ...(ticksPerError !== undefined && { ticksPerError }) },
@@ -212,7 +222,10 @@ function take(
   throw otherwise(step, { label, changes: changes.map(withoutWords) }, path.steps.length);
 }
 
-/** The words of a label in any order. Its fields follow the keys of a message, which a formatter may have sorted. */
+/**
+ * The words of a label in any order. Its fields follow the keys of a message, which a formatter may
+ * have sorted.
+ */
 function wordsOf(label: string): string {
   return label
     .split(/[\s,(){}[\]]+/)
@@ -221,8 +234,8 @@ function wordsOf(label: string): string {
 }
 
 /**
- * Removes changes of `ahead`, which follows from the other data. Some traces of format version 1 count it
- * differently.
+ * Removes changes of `ahead`, which follows from the other data. Some traces of format version 1
+ * count it differently.
  */
 function comparable(changes: readonly Change[]): readonly Change[] {
   return changes
@@ -307,8 +320,8 @@ function unfit(problem: string, fix: string): FaultlineError {
  *
  * The schema is loaded only when it is needed, because checks don't use it.
  *
- * @throws FaultlineError `FL501` for invalid JSON or a wrong structure, with the position. `FL502` for
- * another format version.
+ * @throws FaultlineError `FL501` for invalid JSON or a wrong structure, with the position. `FL502`
+ *   for another format version.
  */
 export async function traceFromJson(text: string): Promise<TraceFile> {
   const { parseTraceFile } = await import('./trace-schema.ts');
@@ -318,8 +331,8 @@ export async function traceFromJson(text: string): Promise<TraceFile> {
 /**
  * Parses a trace file or an ITF trace and checks its structure.
  *
- * @returns A trace file, also for an ITF trace written by Faultline. An ITF trace of another tool is returned
- * unchanged, for `replayItf`.
+ * @returns A trace file, also for an ITF trace written by Faultline. An ITF trace of another tool
+ *   is returned unchanged, for `replayItf`.
  * @throws FaultlineError `FL501` and `FL502`, as `traceFromJson` does.
  */
 export async function anyTraceFromJson(text: string): Promise<TraceFile | ItfTrace> {

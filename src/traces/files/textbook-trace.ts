@@ -1,4 +1,7 @@
-/** Turns a protocol's textbook run into a verified trace, which a check can show in place of its own counterexample. */
+/**
+ * Turns a protocol's textbook run into a verified trace, which a check can show in place of its own
+ * counterexample.
+ */
 import type { Trace } from '../../engine/verdict/trace.ts';
 import { FaultlineError } from '../../base/errors.ts';
 import { modelOf, type Model } from '../../protocol/model.ts';
@@ -16,8 +19,9 @@ import { traceToJson, type AboutTrace } from './trace-file.ts';
 type RunStart = Pick<Trace, 'model' | 'initial'>;
 
 /**
- * The first textbook run that violates a property in a model. Undefined if there is none. If the protocol's sequel needs
- * other parameters to show the damage, and the protocol has a longer run with these, this returns the longer run.
+ * The first textbook run that violates a property in a model. Undefined if there is none. If the
+ * protocol's sequel needs other parameters to show the damage, and the protocol has a longer run
+ * with these, this returns the longer run.
  *
  * @param onMisfit - Called for each run that the model's faults or timing rule out.
  */
@@ -49,7 +53,10 @@ export function firstFittingRun(
   return undefined;
 }
 
-/** The model of a trace, with the parameters that the protocol needs to continue it until the damage shows. Undefined if the model has them already, or if they are invalid. */
+/**
+ * The model of a trace, with the parameters that the protocol needs to continue it until the damage
+ * shows. Undefined if the model has them already, or if they are invalid.
+ */
 function modelOfSequel(trace: Trace): Model | undefined {
   const { protocol, parameters: own, mutation, network, faults, time } = trace.model;
   const sequel = trace.cycle ? undefined : protocol.freePlay?.sequel?.(endOf(trace).view);

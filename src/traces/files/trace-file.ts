@@ -21,7 +21,10 @@ import { rulesStampOf } from './earlier-servers.ts';
 import { jsonData } from '../../protocol/plain-data.ts';
 import { isRecord } from '../../protocol/records.ts';
 
-/** A trace as JSON. It contains the complete model and all actions, so that the trace can be replayed. */
+/**
+ * A trace as JSON. It contains the complete model and all actions, so that the trace can be
+ * replayed.
+ */
 export type TraceFile = Readonly<{
   /** Marks the object as a trace file. */
   format: 'faultline-trace';
@@ -41,13 +44,19 @@ export type TraceFile = Readonly<{
   faults: Faults;
   /** Left out where timers may fire at any moment. */
   time?: Time | undefined;
-  /** If the trace has shorter ticks than the check: how many of them one clock can gain or lose in one error. */
+  /**
+   * If the trace has shorter ticks than the check: how many of them one clock can gain or lose in
+   * one error.
+   */
   ticksPerError?: number | undefined;
   /** If the model has a ready-made server or a session: the version of the rules for them. */
   serverRules?: number | undefined;
   /** What the trace shows; null for a trace that leads to an error in the spec. */
   property: TraceProperty | null;
-  /** `violated` for a counterexample, `holds` for a trace that satisfies a `reachable` property, or null. */
+  /**
+   * `violated` for a counterexample, `holds` for a trace that satisfies a `reachable` property, or
+   * null.
+   */
   verdict: Verdict | null;
   /** Which initial state the trace begins in, from 0. */
   initial: number;
@@ -66,8 +75,9 @@ export type TraceFile = Readonly<{
 }>;
 
 /**
- * The versions of the trace format that this version of Faultline reads. It writes version 2 only for traces
- * that version 1 can't express: with an answer of an actor, with `undefined` or with `-0`.
+ * The versions of the trace format that this version of Faultline reads. It writes version 2 only
+ * for traces that version 1 can't express: with an answer of an actor, with `undefined` or with
+ * `-0`.
  */
 export const traceFormatVersions = [1, 2] as const;
 
@@ -101,7 +111,10 @@ export function traceToJson(trace: Trace, about: AboutTrace): TraceFile {
   return traceFileOf(trace, about, explainForFile(trace, about.property));
 }
 
-/** {@link traceToJson} for a trace that is explained already, or has no property. It doesn't run the model. */
+/**
+ * {@link traceToJson} for a trace that is explained already, or has no property. It doesn't run the
+ * model.
+ */
 export function traceFileOf(
   trace: Trace,
   about: AboutTrace,
@@ -198,8 +211,8 @@ export function networkVariables(processes: readonly string[]): NetworkVariables
 }
 
 /**
- * A value in ITF: strings, booleans, lists, records, and objects with a single key that starts with `#`, such
- * as `{ "#bigint": "3" }`.
+ * A value in ITF: strings, booleans, lists, records, and objects with a single key that starts with
+ * `#`, such as `{ "#bigint": "3" }`.
  */
 export type ItfValue =
   string | boolean | number | readonly ItfValue[] | { readonly [key: string]: ItfValue };
@@ -207,8 +220,8 @@ export type ItfValue =
 /**
  * Converts plain data to ITF.
  *
- * ITF has no null, so null becomes `None` as in Quint. Numbers that aren't integers can't be expressed.
- * Records with special keys (`#…`, or Quint's `tag`) become maps.
+ * ITF has no null, so null becomes `None` as in Quint. Numbers that aren't integers can't be
+ * expressed. Records with special keys (`#…`, or Quint's `tag`) become maps.
  *
  * Source: Konnov, "ADR-015: Informal Trace Format in JSON", Apalache, 2021.
  */
@@ -230,8 +243,8 @@ export function itfValue(value: unknown): ItfValue {
 }
 
 /**
- * Converts an ITF value to plain data. Tuples and sets become lists, `None` becomes null, and `Some(x)`
- * becomes `x`. Values that ITF can't express become null.
+ * Converts an ITF value to plain data. Tuples and sets become lists, `None` becomes null, and
+ * `Some(x)` becomes `x`. Values that ITF can't express become null.
  */
 export function plainValue(value: ItfValue): unknown {
   if (typeof value !== 'object') return value;
@@ -285,7 +298,8 @@ export function specialValue(value: {
     });
     return { kind: 'map', entries };
   }
-  // The value is unserializable. Faultline writes numbers that aren't integers this way, and Quint and Apalache write values such as the set of all integers.
+  // The value is unserializable. Faultline writes numbers that aren't integers this way, and Quint
+  // and Apalache write values such as the set of all integers.
   const number = Number(inside);
   return Number.isNaN(number) ? { kind: 'unknown' } : { kind: 'number', number };
 }
@@ -313,7 +327,8 @@ const valueKey = '#value';
 type TraceData = Pick<TraceFile, 'start' | 'steps' | 'abstract'>;
 
 /**
- * Replaces the values that JSON loses, `undefined` and `-0`, by records such as `{ "#value": "-0" }`.
+ * Replaces the values that JSON loses, `undefined` and `-0`, by records such as
+ * `{ "#value": "-0" }`.
  *
  * @returns The same objects if there are none. Then format version 1 can express the trace.
  */
@@ -366,7 +381,10 @@ function decoded(value: unknown): unknown {
   return inside === '-0' ? -0 : within(inside, decoded);
 }
 
-/** Applies a function to each item of a list or field of a record. Returns the same object if nothing changes. */
+/**
+ * Applies a function to each item of a list or field of a record. Returns the same object if
+ * nothing changes.
+ */
 function within(value: unknown, change: (part: unknown) => unknown): unknown {
   if (Array.isArray(value)) return all(value as readonly unknown[], change);
   if (!isRecord(value)) return value;
@@ -381,8 +399,8 @@ function all<Item>(items: readonly Item[], change: (item: Item) => unknown): rea
 }
 
 /**
- * Whether a file is an earlier result for the same protocol, which a new trace may replace. A file with another
- * content or with added fields is the user's.
+ * Whether a file is an earlier result for the same protocol, which a new trace may replace. A file
+ * with another content or with added fields is the user's.
  */
 export function isEarlierTrace(text: string, next: TraceFile): boolean {
   try {

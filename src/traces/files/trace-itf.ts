@@ -22,12 +22,13 @@ import {
 import type { Trace } from '../../engine/verdict/trace.ts';
 
 /**
- * Converts a trace to the Informal Trace Format, which the trace viewers of Apalache and Quint read. The result is a
- * plain object, ready for `JSON.stringify`.
+ * Converts a trace to the Informal Trace Format, which the trace viewers of Apalache and Quint
+ * read. The result is a plain object, ready for `JSON.stringify`.
  *
- * Each process is a variable. `messages` are those in flight, and `faults` counts the faults with a budget. Some models
- * also have `due`, `monitors` and `partition`. The `#meta` field of a state contains the step that led to it. A trace
- * with a cycle has `loop`: the index of the state that follows the last one.
+ * Each process is a variable. `messages` are those in flight, and `faults` counts the faults with a
+ * budget. Some models also have `due`, `monitors` and `partition`. The `#meta` field of a state
+ * contains the step that led to it. A trace with a cycle has `loop`: the index of the state that
+ * follows the last one.
  *
  * @param about - The spec, and the property that the trace violates or witnesses.
  *

@@ -83,8 +83,8 @@ function digitsOf(run: Run): string {
  * Cost: one expansion of each state in the trace.
  *
  * @param spec - The name of the protocol in the lab.
- * @returns Undefined if a link can't describe the model, for example because its network has another order, or if a chart
- * throws an error in a step next to the trace.
+ * @returns Undefined if a link can't describe the model, for example because its network has
+ *   another order, or if a chart throws an error in a step next to the trace.
  */
 export function linkToTrace(
   { model, initial, steps, cycle }: Trace,
@@ -102,7 +102,8 @@ export function linkToTrace(
   });
   if (followed.steps < steps.length) return undefined;
   const { session } = followed;
-  // This stepper has expanded only the states of the trace, so it numbers actions as a stepper that opens the link will.
+  // This stepper has expanded only the states of the trace, so it numbers actions as a stepper that
+  // opens the link will.
   const [start, ...choices] = branchOf(session).map(({ choice }) => choice);
   const run = cycle === undefined ? session : withCycle(session, cycle);
   return linkWith(settings, run, { initial: start ?? 0, choices, lesson: undefined });
@@ -142,7 +143,10 @@ export function openLink(given: Protocol, link: Link): OpenedLink {
   return earlier.problems.length === 0 || isLonger ? earlier : opened;
 }
 
-/** The protocol without the declarations that spare processes from a fault. In links from before such a declaration, an added fault could hit any process. */
+/**
+ * The protocol without the declarations that spare processes from a fault. In links from before
+ * such a declaration, an added fault could hit any process.
+ */
 function withoutSparing(protocol: Protocol): Protocol {
   return { ...protocol, faultsFor: (parameters) => withoutUnused(protocol.faultsFor(parameters)) };
 }
@@ -174,7 +178,10 @@ function withoutStamp(protocol: Protocol, link: Link, opened: OpenedLink): Opene
   );
 }
 
-/** Opens a link to a run that first reads the clock after a long wait, where no probe finds the read. */
+/**
+ * Opens a link to a run that first reads the clock after a long wait, where no probe finds the
+ * read.
+ */
 function withMissedClocks(
   protocol: Protocol,
   link: Link,
@@ -187,7 +194,10 @@ function withMissedClocks(
   return clocked.problems.length === 0 ? clocked : undefined;
 }
 
-/** Opens a link that was made when the fault budgets allowed more clock errors. These shift the indices of its start and its steps. */
+/**
+ * Opens a link that was made when the fault budgets allowed more clock errors. These shift the
+ * indices of its start and its steps.
+ */
 function withEarlierDrift(
   protocol: Protocol,
   link: Link,
@@ -205,7 +215,10 @@ function withEarlierDrift(
     .find(({ problems }) => problems.length === 0);
 }
 
-/** Opens a link that was made when the lab had a default horizon. An idle state at the horizon had no tick among its steps. */
+/**
+ * Opens a link that was made when the lab had a default horizon. An idle state at the horizon had
+ * no tick among its steps.
+ */
 function upToHorizon(protocol: Protocol, link: Link, opened: OpenedLink): OpenedLink | undefined {
   if (selectedNode(opened.session).stepper.model.clocks === undefined) return undefined;
   const earlier = runOfLink(protocol, link, withProbedHorizon);
@@ -229,8 +242,8 @@ function onEarlierServers(link: Link, opened: OpenedLink): OpenedLink | undefine
 }
 
 /**
- * Opens a link that was made before the roles of its protocol had `suspectsPaused`, `givesUpOn`, or connections that keep
- * their order. They all shift the indices of its steps.
+ * Opens a link that was made before the roles of its protocol had `suspectsPaused`, `givesUpOn`, or
+ * connections that keep their order. They all shift the indices of its steps.
  */
 function withEarlierRoles(
   protocol: Protocol,
@@ -293,7 +306,10 @@ function changed(what: string): FaultlineError {
   );
 }
 
-/** Tries the settings in order, and returns a stepper for the first that make a valid model, with the errors of those before. Throws if the last settings are invalid too. */
+/**
+ * Tries the settings in order, and returns a stepper for the first that make a valid model, with
+ * the errors of those before. Throws if the last settings are invalid too.
+ */
 function firstValid(
   modelOf: (settings: Settings) => Model,
   [settings, ...others]: readonly [Settings, ...Settings[]],

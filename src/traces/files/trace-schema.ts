@@ -25,7 +25,8 @@ import {
   type TraceFile,
 } from './trace-file.ts';
 
-// This file uses zod's functional API, because the lab loads it. That API is a third of the size of the methods, which a bundler can't leave out.
+// This file uses zod's functional API, because the lab loads it. That API is a third of the size of
+// the methods, which a bundler can't leave out.
 const inEnglish = { error: english().localeError };
 
 function described<Schema extends z.ZodMiniType>(schema: Schema, description: string): Schema {

@@ -1,4 +1,7 @@
-/** Several lessons about one question. The first shows a protocol at work, and a later one breaks it. */
+/**
+ * Several lessons about one question. The first shows a protocol at work, and a later one breaks
+ * it.
+ */
 export interface Course {
   /** The name of its page for teachers in `docs/learn`. */
   readonly id: string;
@@ -27,7 +30,9 @@ export interface PlaceInCourse {
   readonly course: Course;
   /** The number of the lesson within its course, from 1. */
   readonly number: number;
-  /** The next step, or the first one of the next course. Undefined at the end of the last course. */
+  /**
+   * The next step, or the first one of the next course. Undefined at the end of the last course.
+   */
   readonly next: (CourseStep & { readonly course: Course }) | undefined;
 }
 
@@ -116,7 +121,10 @@ export const pitfalls: readonly string[] = [
   'a-stale-read',
 ];
 
-/** The ids of the lessons on the path through the subject, each once: the opening, the courses, and the pitfalls. */
+/**
+ * The ids of the lessons on the path through the subject, each once: the opening, the courses, and
+ * the pitfalls.
+ */
 export const learningPath: readonly string[] = [
   ...new Set(
     [opening, ...courses.flatMap(({ steps }) => steps)]
@@ -125,7 +133,10 @@ export const learningPath: readonly string[] = [
   ),
 ];
 
-/** Where the lesson with this id stands in its course, and what follows it. Undefined if it is in no course. */
+/**
+ * Where the lesson with this id stands in its course, and what follows it. Undefined if it is in no
+ * course.
+ */
 export function placeInCourse(lessonId: string): PlaceInCourse | undefined {
   const all = courses.flatMap((course) => course.steps.map((one) => ({ ...one, course })));
   const index = all.findIndex(({ lesson }) => lesson === lessonId);
@@ -149,7 +160,10 @@ function step(protocol: string, lesson: string, title: string): CourseStep {
   return { protocol, lesson, title };
 }
 
-/** The protocols to start with, by the question that each answers. Lists of protocols show the others under "More". */
+/**
+ * The protocols to start with, by the question that each answers. Lists of protocols show the
+ * others under "More".
+ */
 export const questions: readonly {
   readonly question: string;
   /** Names of folders in `specs/`. */

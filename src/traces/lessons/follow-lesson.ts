@@ -64,7 +64,8 @@ export interface FollowedEnding
 /**
  * Takes the steps of each ending that a stage compares.
  *
- * @throws FaultlineError `FL505` if a step isn't enabled, or the protocol doesn't have the property.
+ * @throws FaultlineError `FL505` if a step isn't enabled, or the protocol doesn't have the
+ *   property.
  */
 export function followEndings(
   protocol: Protocol,
@@ -96,7 +97,10 @@ export function applyModelChanges(
   return { ...model, size, parameters, mutation: mutate ?? undefined };
 }
 
-/** Makes a function that follows a script from the initial state on. Scripts of the same model share its computed steps. */
+/**
+ * Makes a function that follows a script from the initial state on. Scripts of the same model share
+ * its computed steps.
+ */
 function scriptPlayer(protocol: Protocol): (script: Script<string>) => readonly Step[] {
   const steppers = new Map<string, ModelStepper>();
   return (script) => {
@@ -108,9 +112,11 @@ function scriptPlayer(protocol: Protocol): (script: Script<string>) => readonly 
 }
 
 /**
- * Makes a function that tells whether some steps complete a task of a lesson, or did when they were saved.
+ * Makes a function that tells whether some steps complete a task of a lesson, or did when they were
+ * saved.
  *
- * @returns A function of the index of the stage and the labels of the steps from the initial state on.
+ * @returns A function of the index of the stage and the labels of the steps from the initial state
+ *   on.
  */
 export function taskChecker(
   protocol: Protocol,
@@ -239,8 +245,9 @@ export function isGoalReached(stage: DoStage | TellStage, moment: Moment): boole
  *
  * @param stage - The index of the story in the lesson.
  * @param taken - The actions up to the current state, or their labels.
- * @returns The number of parts that have begun, the steps from the initial state to the end of the current part, and
- * those to the next sentence, if there is one. Undefined if the steps are not those of the story.
+ * @returns The number of parts that have begun, the steps from the initial state to the end of the
+ *   current part, and those to the next sentence, if there is one. Undefined if the steps are not
+ *   those of the story.
  */
 export function storyProgress(
   lesson: Lesson,

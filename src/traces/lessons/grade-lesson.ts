@@ -11,7 +11,8 @@ import type { AskStage, DoStage, ForeseeStage, Lesson, SetsStage, Stage } from '
  * - `shown`: the lab has shown the solution.
  * - `wrong`: all answers are wrong.
  * - `open`: there is no answer.
- * - `invalid`: the saved steps don't complete the task. Either the file isn't genuine, or the protocol has changed.
+ * - `invalid`: the saved steps don't complete the task. Either the file isn't genuine, or the
+ *   protocol has changed.
  */
 export type StageResult = 'solved' | 'shown' | 'wrong' | 'open' | 'invalid';
 
@@ -20,8 +21,8 @@ export interface StageGrade {
   /** Counted from 1, as in the lab. */
   readonly stage: number;
   /**
-   * `shown` means that the lab has shown the solution, `open` that there is no answer, and `invalid` that the saved
-   * steps don't complete the task.
+   * `shown` means that the lab has shown the solution, `open` that there is no answer, and
+   * `invalid` that the saved steps don't complete the task.
    */
   readonly result: StageResult;
   /** The number of the student's attempts. */
@@ -34,8 +35,8 @@ export interface StageGrade {
 type Exercise = DoStage | AskStage | ForeseeStage | SetsStage;
 
 /**
- * Makes a function that grades the work of a student in a lesson. It takes the saved steps of each task again. Stories
- * are not graded.
+ * Makes a function that grades the work of a student in a lesson. It takes the saved steps of each
+ * task again. Stories are not graded.
  */
 export function lessonGrader(
   protocol: Protocol,
@@ -83,7 +84,9 @@ export function rightAnswer(stage: AskStage | ForeseeStage): string {
   return stage.kind === 'ask' ? (stage.choices[stage.answer] ?? '') : stage.answer;
 }
 
-/** Whether the text of a saved answer is the right one, in its present wording or an earlier one. */
+/**
+ * Whether the text of a saved answer is the right one, in its present wording or an earlier one.
+ */
 export function isRightAnswer(stage: Stage, text: string): boolean {
   if (stage.kind === 'ask' && stage.formerAnswers?.includes(text)) return true;
   return (stage.kind === 'ask' || stage.kind === 'foresee') && text === rightAnswer(stage);

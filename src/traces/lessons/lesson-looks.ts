@@ -4,9 +4,11 @@ import type { Lesson } from './lesson.ts';
 type LessonLooks = Pick<Lesson, 'looks'> & Partial<Pick<Lesson, 'stages'>>;
 
 /**
- * How the processes look after a step in a lesson. The fields that the lesson gives replace those of the protocol.
+ * How the processes look after a step in a lesson. The fields that the lesson gives replace those
+ * of the protocol.
  *
- * @param stage - The index of the stage. The `looks` of the last stage up to it that has any replace those of the lesson.
+ * @param stage - The index of the stage. The `looks` of the last stage up to it that has any
+ *   replace those of the lesson.
  */
 export function looksInLesson(lesson: LessonLooks | undefined, step: Step, stage = 0): StateLooks {
   const processes = { ...step.looks.processes };
@@ -22,7 +24,9 @@ export function looksInLesson(lesson: LessonLooks | undefined, step: Step, stage
   return { ...step.looks, processes };
 }
 
-/** The `looks` that apply in a stage: its own, those of an earlier stage, or those of the lesson. */
+/**
+ * The `looks` that apply in a stage: its own, those of an earlier stage, or those of the lesson.
+ */
 export function looksOfStage(
   lesson: LessonLooks | undefined,
   stage: number,

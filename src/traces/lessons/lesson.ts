@@ -40,8 +40,8 @@ export interface Claim {
 /** The fields of every stage. */
 interface AnyStage {
   /**
-   * The task or question, in a few sentences. The last one is the headline, and the others explain it. In a story, the
-   * headline is the first one. Short sentences share a headline.
+   * The task or question, in a few sentences. The last one is the headline, and the others explain
+   * it. In a story, the headline is the first one. Short sentences share a headline.
    */
   readonly say: string;
   /** Changes the size from this stage on and restarts the protocol. */
@@ -54,23 +54,41 @@ interface AnyStage {
   readonly afresh?: boolean;
   /** The labels of the steps before this stage, from the initial state on. */
   readonly start?: readonly string[];
-  /** The lesson learned, in a sentence or two. In a task, it has to be true of every run that reaches the goal. */
+  /**
+   * The lesson learned, in a sentence or two. In a task, it has to be true of every run that
+   * reaches the goal.
+   */
   readonly because: string;
   /**
-   * Messages that the picture shows although a story neither delivers nor loses them, or although a task or a question is
-   * solved without them, such as those that are too slow: `appendEntries* server1 → *`. None by default.
+   * Messages that the picture shows although a story neither delivers nor loses them, or although a
+   * task or a question is solved without them, such as those that are too slow:
+   * `appendEntries* server1 → *`. None by default.
    */
   readonly keeps?: readonly string[];
-  /** In a lesson with a `diagram`, the step, from 1, that is picked until the learner picks another. By default, the latest. With 0, nothing is shaded until then. */
+  /**
+   * In a lesson with a `diagram`, the step, from 1, that is picked until the learner picks another.
+   * By default, the latest. With 0, nothing is shaded until then.
+   */
   readonly picks?: number;
-  /** Whether `because` describes harm or a stuck protocol, so that the lab doesn't show it in green. */
+  /**
+   * Whether `because` describes harm or a stuck protocol, so that the lab doesn't show it in green.
+   */
   readonly endsBadly?: boolean;
-  /** Replaces the `looks` of the lesson from this stage on, for example to show a badge once it has been explained. */
+  /**
+   * Replaces the `looks` of the lesson from this stage on, for example to show a badge once it has
+   * been explained.
+   */
   readonly looks?: Readonly<Record<string, LessonLook<View>>>;
   readonly claims?: readonly Claim[];
-  /** Two small pictures that appear beside the main one once the stage is solved: the harm, and its repair. */
+  /**
+   * Two small pictures that appear beside the main one once the stage is solved: the harm, and its
+   * repair.
+   */
   readonly comparison?: StageComparison;
-  /** The panes of the lab that are shown from this stage on, in addition to earlier ones. Those of `foresee` don't stay. */
+  /**
+   * The panes of the lab that are shown from this stage on, in addition to earlier ones. Those of
+   * `foresee` don't stay.
+   */
   readonly panes?: readonly LessonPaneName[];
 }
 
@@ -78,7 +96,10 @@ interface AnyStage {
 export interface StageComparison {
   /** What the main picture shows, in a few words. */
   readonly title: string;
-  /** The property at stake. An ending is marked as harm if its run violates it, and as safe otherwise. */
+  /**
+   * The property at stake. An ending is marked as harm if its run violates it, and as safe
+   * otherwise.
+   */
   readonly property: string;
   /** The ids of the processes to draw. Two fit best. */
   readonly shows: readonly string[];
@@ -88,7 +109,10 @@ export interface StageComparison {
 /** How the model of a run differs from that of its stage. */
 export type ModelChanges = Pick<AnyStage, 'size' | 'parameters' | 'mutate'>;
 
-/** A run of a {@link StageComparison}. Its size, parameters, mutation and looks are those of the stage by default. */
+/**
+ * A run of a {@link StageComparison}. Its size, parameters, mutation and looks are those of the
+ * stage by default.
+ */
 export interface ComparedEnding extends ModelChanges, Pick<AnyStage, 'looks'> {
   /** What happens, in a few words. */
   readonly title: string;
@@ -101,7 +125,9 @@ export interface ComparedEnding extends ModelChanges, Pick<AnyStage, 'looks'> {
 /** Parameters of the protocol that differ from those of the size, by name. */
 export type LessonParameters = Readonly<Record<string, number | string | boolean>>;
 
-/** A pane of the lab that a lesson can ask for. The lesson itself and the timeline are always shown. */
+/**
+ * A pane of the lab that a lesson can ask for. The lesson itself and the timeline are always shown.
+ */
 export type LessonPaneName =
   | 'actions'
   | 'failures'
@@ -116,10 +142,16 @@ export type LessonPaneName =
   | 'model'
   | 'check';
 
-/** A stage in which the lab takes the steps and tells what happens. The learner continues after each sentence. */
+/**
+ * A stage in which the lab takes the steps and tells what happens. The learner continues after each
+ * sentence.
+ */
 export interface TellStage<SeenView = View> extends AnyStage {
   readonly kind: 'tell';
-  /** What happens after `say`. Without any, the learner only looks at the state in which the stage starts. */
+  /**
+   * What happens after `say`. Without any, the learner only looks at the state in which the stage
+   * starts.
+   */
   readonly parts: readonly StoryPart[];
   /** What is true at the end, but not before the first part. Tests verify it. */
   readonly goal: Goal<SeenView>;
@@ -129,13 +161,22 @@ export interface TellStage<SeenView = View> extends AnyStage {
 export interface StoryPart {
   /** What happens, in a sentence. */
   readonly say: string;
-  /** The labels of the steps. At least one. `*` stands for any text: `deliver vote* server2 → server1`. */
+  /**
+   * The labels of the steps. At least one. `*` stands for any text:
+   * `deliver vote* server2 → server1`.
+   */
   readonly steps: readonly string[];
   /** Replaces the `picks` of the stage during this part. */
   readonly picks?: number;
-  /** What a user, who is not part of the protocol, has asked of a process. The picture shows it beside the process. */
+  /**
+   * What a user, who is not part of the protocol, has asked of a process. The picture shows it
+   * beside the process.
+   */
   readonly request?: { readonly to: string; readonly text: string };
-  /** What a process then tells a user. The picture shows it leaving the process, in place of a request. */
+  /**
+   * What a process then tells a user. The picture shows it leaving the process, in place of a
+   * request.
+   */
   readonly reply?: { readonly from: string; readonly text: string };
 }
 
@@ -155,7 +196,10 @@ export interface DoStage<SeenView = View> extends AnyStage {
   readonly goal: Goal<SeenView>;
   /** Replaces the `diagram` of the lesson during this task. */
   readonly diagram?: (view: SeenView, process: string) => EventLook;
-  /** An earlier `goal`. Homework stores the steps of a solution, so grading accepts those that reach this one, too. */
+  /**
+   * An earlier `goal`. Homework stores the steps of a solution, so grading accepts those that reach
+   * this one, too.
+   */
   readonly formerGoal?: Goal<SeenView>;
   /** At least one. Each hint says more than the previous one. */
   readonly hints: readonly string[];
@@ -177,19 +221,25 @@ export interface AskStage extends AnyStage {
   readonly choices: readonly string[];
   /** The index of the correct choice. */
   readonly answer: number;
-  /** Earlier wordings of the correct choice. Homework stores the text of an answer, so grading accepts these, too. */
+  /**
+   * Earlier wordings of the correct choice. Homework stores the text of an answer, so grading
+   * accepts these, too.
+   */
   readonly formerAnswers?: readonly string[];
   /** Counterexamples for wrong choices, by index. A learner who picks one sees what happens. */
   readonly refutations?: Readonly<Record<number, Refutation>>;
 }
 
-/** A trace that shows why an answer is wrong. Its size, parameters and mutation are those of the stage by default. */
+/**
+ * A trace that shows why an answer is wrong. Its size, parameters and mutation are those of the
+ * stage by default.
+ */
 export interface Refutation extends ModelChanges {
   /** The point of the trace, in a sentence or two. */
   readonly says: string;
   /**
-   * A message that is in flight at the end, and that no step delivers because its receiver ignores it:
-   * `requestVote* server2 → server3`. The picture lets it bounce off, with the reason.
+   * A message that is in flight at the end, and that no step delivers because its receiver ignores
+   * it: `requestVote* server2 → server3`. The picture lets it bounce off, with the reason.
    */
   readonly ignored?: { readonly message: string; readonly reason: string };
   /** The labels of the steps, from the initial state on. */
@@ -233,7 +283,10 @@ export interface Lesson<SeenView = View> {
   readonly title: string;
   /** The topic, in one sentence. */
   readonly about: string;
-  /** What the learner can do after the lesson: the rest of a sentence that begins with "You can now". */
+  /**
+   * What the learner can do after the lesson: the rest of a sentence that begins with "You can
+   * now".
+   */
   readonly outcome?: string;
   /** The panes of the lab that the lesson needs at its start. All by default. */
   readonly panes?: readonly LessonPaneName[];
@@ -245,14 +298,19 @@ export interface Lesson<SeenView = View> {
   /** The labels of the steps before the lesson starts. */
   readonly start?: readonly string[];
   readonly stages: readonly Stage<SeenView>[];
-  /** How processes look in the picture, by their ids: `{ process1: { name: 'phone 1', icon: 'phone' } }`. */
+  /**
+   * How processes look in the picture, by their ids:
+   * `{ process1: { name: 'phone 1', icon: 'phone' } }`.
+   */
   readonly looks?: Readonly<Record<string, LessonLook<SeenView>>>;
   /**
-   * Makes a space-time diagram the main picture of the lesson. It returns what to write at an event, from the state after
-   * the event and the id of its process.
+   * Makes a space-time diagram the main picture of the lesson. It returns what to write at an
+   * event, from the state after the event and the id of its process.
    */
   readonly diagram?: (view: SeenView, process: string) => EventLook;
-  /** Replacements in the sentences about steps: `{ 'has an internal event': 'changes its list' }`. */
+  /**
+   * Replacements in the sentences about steps: `{ 'has an internal event': 'changes its list' }`.
+   */
   readonly words?: Readonly<Record<string, string>>;
   /** The lesson to continue with, as a link from `#` on. */
   readonly next?: { readonly title: string; readonly link: string };
@@ -266,7 +324,10 @@ export interface EventLook {
   readonly note?: string | undefined;
 }
 
-/** How a process looks in a lesson. Each field replaces that of the protocol, and `undefined` hides it. */
+/**
+ * How a process looks in a lesson. Each field replaces that of the protocol, and `undefined` hides
+ * it.
+ */
 interface LessonLook<SeenView> extends Omit<ProcessLook, 'state'> {
   /** The line below its name, such as the items of a shopping list. */
   readonly state?: (view: SeenView) => string;
@@ -301,8 +362,9 @@ export function storyParts(stage: Stage | undefined): readonly StoryPart[] {
 export const headlineMax = 62;
 
 /**
- * Divides a text of a stage into a headline and its explanation. The headline has as many sentences as fit into a line,
- * and at least one: the first ones in a story, and the last ones in a task or question.
+ * Divides a text of a stage into a headline and its explanation. The headline has as many sentences
+ * as fit into a line, and at least one: the first ones in a story, and the last ones in a task or
+ * question.
  */
 export function splitHeadline(
   text: string,
@@ -322,7 +384,10 @@ export function splitHeadline(
 /** A lesson, or an entry for it in a list, which has only the number of its stages. */
 type Sortable = Pick<Lesson, 'number'> & { readonly stages: readonly Stage[] | number };
 
-/** Sorts lessons by their numbers. Lessons without a number come first: those about the correct protocol, and then those about its mutations. */
+/**
+ * Sorts lessons by their numbers. Lessons without a number come first: those about the correct
+ * protocol, and then those about its mutations.
+ */
 export function compareLessons(one: Sortable, other: Sortable): number {
   const rankOf = ({ number, stages }: Sortable) =>
     number ?? (typeof stages !== 'number' && stages[0]?.mutate ? -1 : -2);

@@ -10,7 +10,10 @@ import { ModelStepper } from '../simulation/stepper.ts';
 import { violates, type DoStage, type Goal, type Lesson } from './lesson.ts';
 import { adviseOnTask } from './tutor.ts';
 
-/** A walker goes from the hall to the garden, directly or through the kitchen. From the cellar, stairs lead down forever. */
+/**
+ * A walker goes from the hall to the garden, directly or through the kitchen. From the cellar,
+ * stairs lead down forever.
+ */
 const house = defineProtocol({
   id: 'house',
   title: 'A house',

@@ -13,13 +13,18 @@ import { constraintOf } from '../../engine/system/time/horizon.ts';
 /** What the checker knows about a task after some moves. */
 export interface Advice {
   /**
-   * The number of the first step after which the goal is proved to be out of reach. Undefined if the goal can be
-   * reached, or if the search was cut off.
+   * The number of the first step after which the goal is proved to be out of reach. Undefined if
+   * the goal can be reached, or if the search was cut off.
    */
   readonly lostAt: number | undefined;
-  /** Whether the proof that the goal is out of reach covers only the runs within the protocol's `constraint`. */
+  /**
+   * Whether the proof that the goal is out of reach covers only the runs within the protocol's
+   * `constraint`.
+   */
   readonly isInBounds?: boolean;
-  /** A solution from the learner's state or else from an earlier one. Undefined if none was found. */
+  /**
+   * A solution from the learner's state or else from an earlier one. Undefined if none was found.
+   */
   readonly way: Path | undefined;
 }
 
@@ -41,21 +46,25 @@ type SearchLimit = (states: number) => boolean;
 
 /** The maximum number of states for the search that follows the author's solution. */
 const authorsStatesMax = 2000;
-/** The maximum number of states for a search beyond the protocol's `constraint`. It rarely succeeds, and the learner waits for it. */
+/**
+ * The maximum number of states for a search beyond the protocol's `constraint`. It rarely succeeds,
+ * and the learner waits for it.
+ */
 const beyondStatesMax = 300;
 
 /**
- * Searches for a shortest solution of a task from the learner's state. If there is none, it goes back along the learner's
- * moves to the last state that has one.
+ * Searches for a shortest solution of a task from the learner's state. If there is none, it goes
+ * back along the learner's moves to the last state that has one.
  *
- * Only a complete search shows that the goal is out of reach. If the search is cut off, the way is made of the moves of the
- * author's solution. It may then be longer than necessary, or start in an earlier state.
+ * Only a complete search shows that the goal is out of reach. If the search is cut off, the way is
+ * made of the moves of the author's solution. It may then be longer than necessary, or start in an
+ * earlier state.
  *
- * With unbounded terms or clocks, no search would end. So it stays within the `constraint` of the protocol, if the author's
- * solution does. Only if that fails, a short search looks beyond it.
+ * With unbounded terms or clocks, no search would end. So it stays within the `constraint` of the
+ * protocol, if the author's solution does. Only if that fails, a short search looks beyond it.
  *
- * Cost: a breadth-first search for each hopeless move, and one more. They share the states that can't reach the goal, unless
- * the task limits its steps.
+ * Cost: a breadth-first search for each hopeless move, and one more. They share the states that
+ * can't reach the goal, unless the task limits its steps.
  */
 export function adviseOnTask(task: TutoredTask, step: Step, isEnough: SearchLimit): Advice {
   const search = new TaskSearch(task, step.stepper, staysInBounds(task, step.stepper));
@@ -84,7 +93,8 @@ export function leavesBounds(stepper: ModelStepper, from: Int32Array, to: Int32A
   try {
     return !stepper.isWithinBounds(to) && stepper.isWithinBounds(from);
   } catch {
-    // The constraint has thrown an error. The learner can still make the move, and a check reports the error.
+    // The constraint has thrown an error. The learner can still make the move, and a check reports
+    // the error.
     return false;
   }
 }
@@ -109,18 +119,27 @@ function solutionLabels({ lesson, stage }: TutoredTask): readonly string[] {
   return [...stageStart(lesson, stage).steps, ...(lesson.stages[stage] as DoStage).solution];
 }
 
-/** A node of the search for a solution: a state, with the path to it. A {@link Step} would cost ten times as much, because it describes all of its moves. */
+/**
+ * A node of the search for a solution: a state, with the path to it. A {@link Step} would cost ten
+ * times as much, because it describes all of its moves.
+ */
 interface Node {
   readonly slots: Int32Array;
   readonly before: Node | undefined;
   readonly action: Action | undefined;
   readonly depth: number;
-  /** In the search along the author's solution: how many of that solution's moves were made or skipped. */
+  /**
+   * In the search along the author's solution: how many of that solution's moves were made or
+   * skipped.
+   */
   readonly passed?: number;
   violated?: readonly string[];
 }
 
-/** The result of a search for a solution: its last node, `none` if no solution exists, or `cut off` if the search couldn't finish. */
+/**
+ * The result of a search for a solution: its last node, `none` if no solution exists, or `cut off`
+ * if the search couldn't finish.
+ */
 type Outcome = Node | 'none' | 'cut off';
 
 /** Returns the successors that a search tries after a node. */
@@ -133,8 +152,9 @@ type PathField = (typeof pathFields)[number];
 /**
  * Breadth-first searches for the goal of a task.
  *
- * A goal is any function of the path, so two paths to a state may be merged only if the goal can't tell them apart. The
- * search notes which fields the goal reads. When it reads a new one, the search starts again with that field in its keys.
+ * A goal is any function of the path, so two paths to a state may be merged only if the goal can't
+ * tell them apart. The search notes which fields the goal reads. When it reads a new one, the
+ * search starts again with that field in its keys.
  */
 class TaskSearch {
   readonly #stepper: ModelStepper;
@@ -171,7 +191,10 @@ class TaskSearch {
     return found;
   }
 
-  /** Tries the moves of the author's solution in their order. Any may be left out if the learner has left that solution. */
+  /**
+   * Tries the moves of the author's solution in their order. Any may be left out if the learner has
+   * left that solution.
+   */
   authorsWay(start: Node): Node | undefined {
     const made = pathTo(start).slice(1);
     const parting = made.findIndex(({ action }, at) => !fitsAction(this.#solution[at], action!));
@@ -241,7 +264,9 @@ class TaskSearch {
     }
   }
 
-  /** A key for a path. Two paths with the same key can be continued to the goal in the same ways. */
+  /**
+   * A key for a path. Two paths with the same key can be continued to the goal in the same ways.
+   */
   #keyOf(node: Node): string {
     const read = this.#read;
     return [
@@ -289,7 +314,10 @@ class TaskSearch {
   }
 }
 
-/** Compiles a goal like an invariant. The result is also true where the goal reads the path or throws an error. */
+/**
+ * Compiles a goal like an invariant. The result is also true where the goal reads the path or
+ * throws an error.
+ */
 function compileGoal(stepper: ModelStepper, goal: Goal): (slots: Int32Array) => boolean {
   const test = stepper.compile('goal', (view) => {
     let readsPath = false;

@@ -16,7 +16,8 @@ import type { Explanation, OpenReceipt } from './explanation.ts';
 const receiptsMax = 256;
 
 /**
- * Extends an explanation of the log by a message that the sender's chart hasn't emitted, if its log rules allow the message.
+ * Extends an explanation of the log by a message that the sender's chart hasn't emitted, if its log
+ * rules allow the message.
  *
  * @returns If the rules refuse the message, their reason, which may be empty.
  */
@@ -52,7 +53,10 @@ export function sendByRules(
   return withInFlight(model, { ...rest, uncheckedFields }, id, { logged, understood });
 }
 
-/** The paths of the fields that `data` has and `other` lacks. The items of a list share the path of the list. */
+/**
+ * The paths of the fields that `data` has and `other` lacks. The items of a list share the path of
+ * the list.
+ */
 function extraFields(data: unknown, other: unknown, path: string): readonly string[] {
   if (other === undefined) return data === undefined ? [] : [path];
   if (!isObject(data) || !isObject(other)) return [];
@@ -62,7 +66,9 @@ function extraFields(data: unknown, other: unknown, path: string): readonly stri
   );
 }
 
-/** The explanation after a process with log rules sends a message that its chart has just emitted. */
+/**
+ * The explanation after a process with log rules sends a message that its chart has just emitted.
+ */
 export function sendByChart(
   model: Model,
   explanation: Explanation,
@@ -79,7 +85,10 @@ export function sendByChart(
   return isKept ? withInFlight(model, next, id, { logged }) : next;
 }
 
-/** Takes back the messages that the chart of a process has emitted, and that the process has not sent. */
+/**
+ * Takes back the messages that the chart of a process has emitted, and that the process has not
+ * sent.
+ */
 export function withoutUnsent(
   explanation: Explanation,
   id: ProcessId,
@@ -98,7 +107,9 @@ export function withoutUnsent(
   };
 }
 
-/** Records a received message in an explanation of the log, so that the receiver can reply later. */
+/**
+ * Records a received message in an explanation of the log, so that the receiver can reply later.
+ */
 export function withReceipt(
   explanation: Explanation,
   receiver: ReferenceProcess,
@@ -124,7 +135,10 @@ export function asRulesSee(process: ReferenceProcess): LoggedProcess {
   };
 }
 
-/** A copy of logged data in which the objects and lists in opaque fields are JSON texts, so that `===` compares them. */
+/**
+ * A copy of logged data in which the objects and lists in opaque fields are JSON texts, so that
+ * `===` compares them.
+ */
 export function withOpaqueTexts<Data>(data: Data, opaque: readonly string[]): Data {
   if (opaque.length === 0 || !isObject(data)) return data;
   if (Array.isArray(data))
@@ -141,7 +155,10 @@ function sortKeys(_: string, value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).sort(([one], [other]) => (one < other ? -1 : 1)));
 }
 
-/** Puts a logged message in flight. Its key comes from the logged form, so that the logged receipt finds it. Its content is the form that the chart understands. */
+/**
+ * Puts a logged message in flight. Its key comes from the logged form, so that the logged receipt
+ * finds it. Its content is the form that the chart understands.
+ */
 function withInFlight(
   model: Model,
   explanation: Explanation,

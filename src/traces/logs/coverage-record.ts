@@ -27,7 +27,8 @@ export interface VisitedRole {
   /** Its transitions, such as `prepared.on.commit[1]`. */
   readonly transitions: readonly string[];
   /**
-   * A hash of each local state: the active states together with the context. Null if there are more than 10 000.
+   * A hash of each local state: the active states together with the context. Null if there are more
+   * than 10 000.
    */
   readonly localStates: readonly string[] | null;
 }
@@ -57,7 +58,8 @@ const seenMax = 100_000;
 /**
  * Collects the states and transitions that steps visit.
  *
- * Cost: a set lookup for a step that was seen before. The steps of a log are computed again, once for each state and action.
+ * Cost: a set lookup for a step that was seen before. The steps of a log are computed again, once
+ * for each state and action.
  */
 export class VisitedParts {
   readonly #model: Model;
@@ -97,7 +99,10 @@ export class VisitedParts {
     this.add(declaration, started.step, this.#withoutLogKeys(declaration, started.step.next));
   }
 
-  /** A local state without the context keys that only the chart for logs has, so that it equals the state of a check. */
+  /**
+   * A local state without the context keys that only the chart for logs has, so that it equals the
+   * state of a check.
+   */
   #withoutLogKeys({ id, logRules }: ProcessDeclaration, state: LocalState): LocalState {
     if (logRules?.chart === undefined) return state;
     const checked = this.#model.processes.find((process) => process.id === id)!;
@@ -194,7 +199,8 @@ function hashOf(text: string): string {
  * Reads the records of a file: one as JSON on each line.
  *
  * @param path - The path of the file, for errors.
- * @throws FaultlineError `FL501` for a line that isn't a record, `FL502` for a record of a newer version.
+ * @throws FaultlineError `FL501` for a line that isn't a record, `FL502` for a record of a newer
+ *   version.
  */
 export function coverageRecordsIn(text: string, path: string): readonly CoverageRecord[] {
   return text.split('\n').flatMap((line, index) => {

@@ -41,7 +41,8 @@ import {
 import { LogNetwork } from './log-network.ts';
 
 /**
- * Finds the steps of a model that explain an event of a log, after an explanation of those before it.
+ * Finds the steps of a model that explain an event of a log, after an explanation of those before
+ * it.
  *
  * It takes the steps of {@link Reference}, which `check` explores too.
  */
@@ -126,7 +127,10 @@ export class EventExplainer {
     });
   }
 
-  /** A state as properties see it. A process that reads the clock when it starts, and hasn't logged its start, starts now. */
+  /**
+   * A state as properties see it. A process that reads the clock when it starts, and hasn't logged
+   * its start, starts now.
+   */
   #view(state: ReferenceState): View {
     const { loggedNowMax: loggedNow } = state;
     const onTime = () => (this.#needsTimes = true);
@@ -262,7 +266,10 @@ export class EventExplainer {
     return chartStep(this.model, state, process, { kind: 'start', input });
   }
 
-  /** The state if a process had started with another step. Undefined if what it has sent has arrived. */
+  /**
+   * The state if a process had started with another step. Undefined if what it has sent has
+   * arrived.
+   */
   #withStart(
     state: ReferenceState,
     process: ReferenceProcess,
@@ -304,8 +311,8 @@ export class EventExplainer {
   }
 
   /**
-   * The explanation in which a process with log rules treats a message as lost. Either the rules allow that, or the process
-   * crashes next, perhaps before it has stored anything.
+   * The explanation in which a process with log rules treats a message as lost. Either the rules
+   * allow that, or the process crashes next, perhaps before it has stored anything.
    */
   #ignoring(
     explanation: Explanation,
@@ -331,8 +338,9 @@ export class EventExplainer {
   }
 
   /**
-   * Whether the log rules of a process apply now. They don't if a timer or stimulus was assumed whose messages are still to
-   * come: otherwise, any number of elections could have left no trace in a log.
+   * Whether the log rules of a process apply now. They don't if a timer or stimulus was assumed
+   * whose messages are still to come: otherwise, any number of elections could have left no trace
+   * in a log.
    */
   #hasRules({ state, missing, owed }: Explanation, id: ProcessId): boolean {
     const { declaration, wake } = processIn(state, id);
@@ -342,12 +350,18 @@ export class EventExplainer {
     return !(owed.get(id) ?? []).some((one) => 'to' in one);
   }
 
-  /** The explanation when a process starts its next step. With log rules, it has omitted what it has not sent by now. */
+  /**
+   * The explanation when a process starts its next step. With log rules, it has omitted what it has
+   * not sent by now.
+   */
   #beforeStep(explanation: Explanation, id: ProcessId): Explanation {
     return this.#hasRules(explanation, id) ? withoutUnsent(explanation, id) : explanation;
   }
 
-  /** The explanations in which the process crashes while it handles an event. The log then shows its next start. */
+  /**
+   * The explanations in which the process crashes while it handles an event. The log then shows its
+   * next start.
+   */
   #cutShort(
     explanation: Explanation,
     [event, ...later]: readonly LoggedEvent[],
@@ -437,7 +451,8 @@ export class EventExplainer {
           this.network.noteRepeatable(received.state, event.message, id);
           return received;
         }
-        // In a network that keeps messages, ignoring one changes nothing, so the model has no action for it.
+        // In a network that keeps messages, ignoring one changes nothing, so the model has no
+        // action for it.
         const request = {
           ...(this.network.sentByRules(state, event.message, id) ?? event.message),
           from,
@@ -484,7 +499,8 @@ export class EventExplainer {
       this.#needsTimes ||= readsClock;
       return step.taken;
     } catch (error) {
-      // A chart need not work for a choice that isn't possible here. If it is possible, its step throws again.
+      // A chart need not work for a choice that isn't possible here. If it is possible, its step
+      // throws again.
       if (process.declaration.chooseStimuli === undefined) throw error;
       return true;
     }
@@ -496,7 +512,8 @@ export class EventExplainer {
     const { wake } = process;
     const now = { ...explanation, started: new Set([...started, id]) };
     if (!started.has(id) && wake === undefined) {
-      // Otherwise, a step that is assumed before the start could send messages that the log doesn't have.
+      // Otherwise, a step that is assumed before the start could send messages that the log doesn't
+      // have.
       if (explanation.missing.length > 0 && this.#unsettled(explanation, id).length > 0) {
         return `${id} can't act before it starts.`;
       }
@@ -588,7 +605,10 @@ export class EventExplainer {
     return logRules !== undefined && 'to' in data ? sendByChart(this.model, next, id, data) : next;
   }
 
-  /** Whether an event receives a message that lacks a field, so that its meaning depends on when it was sent. */
+  /**
+   * Whether an event receives a message that lacks a field, so that its meaning depends on when it
+   * was sent.
+   */
   isAmbiguous({ state }: Explanation, event: LoggedEvent): boolean {
     if (event.kind !== 'received') return false;
     const understood = this.network.sentByRules(state, event.message, event.process);
@@ -680,7 +700,9 @@ function isFirst(
   return all.findIndex((one) => one.key === key) === index;
 }
 
-/** A logged stimulus as its role declares it, with the data that JSON doesn't keep, such as a Set. */
+/**
+ * A logged stimulus as its role declares it, with the data that JSON doesn't keep, such as a Set.
+ */
 function declaredAs({ declaration, state }: ReferenceProcess, logged: EventData): EventData {
   const lossy = stimuliIn(declaration, state.snapshot).filter(
     (stimulus) => stimulus.type === logged.type && jsonData(stimulus) !== stimulus,

@@ -41,7 +41,10 @@ export interface Explanation {
   readonly unlogged: number;
   /** The safety properties that a step on the way has violated. */
   readonly violated: readonly string[];
-  /** Those that the steps of the last event have violated, or those before it that are missing in the log. */
+  /**
+   * Those that the steps of the last event have violated, or those before it that are missing in
+   * the log.
+   */
   readonly violatedNow: readonly string[];
   /** The index of each process's input. */
   readonly inputs: readonly number[];
@@ -71,7 +74,10 @@ export interface Path {
   before: Path | undefined;
 }
 
-/** The explanation when the clocks show the time of an event. Steps that the log leaves out have that of the event before. */
+/**
+ * The explanation when the clocks show the time of an event. Steps that the log leaves out have
+ * that of the event before.
+ */
 export function atTimeOf({ now }: LoggedEvent, explanation: Explanation): Explanation {
   if (typeof now !== 'number') return explanation;
   const { state } = explanation;

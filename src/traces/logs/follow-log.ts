@@ -23,17 +23,26 @@ export interface Unexplained {
   readonly allowed: readonly string[];
   /** Whether the event is the receipt of a message that no process has sent so far. */
   readonly isEarly: boolean;
-  /** Present if a limit has ended the search for an explanation. It says what an explanation beyond that limit would have to assume. */
+  /**
+   * Present if a limit has ended the search for an explanation. It says what an explanation beyond
+   * that limit would have to assume.
+   */
   readonly limit?: string;
 }
 
-/** The maximum number of steps between two events of a process that are assumed to be missing in a log. */
+/**
+ * The maximum number of steps between two events of a process that are assumed to be missing in a
+ * log.
+ */
 const unloggedMax = 10;
 /** Like {@link unloggedMax}, for when earlier events are explained again. */
 const unloggedAgainMax = 3;
 /** The maximum number of explanations that are followed at the same time. */
 const explanationsMax = 64;
-/** The maximum number of events by which an event may be moved earlier, because logs of different machines aren't ordered exactly. */
+/**
+ * The maximum number of events by which an event may be moved earlier, because logs of different
+ * machines aren't ordered exactly.
+ */
 const movedMax = 32;
 /** The number of recent events whose explanation can still be revised. */
 const reconsideredMax = 256;
@@ -51,9 +60,14 @@ export interface FollowOptions {
   readonly unlogged?: Iterable<OptionalKind>;
   /** Processes without any event in the log: all their steps are assumed. Default: none. */
   readonly silent?: Iterable<ProcessId>;
-  /** Whether processes must send exactly what their charts send, even if the protocol declares `logs`. Default: false. */
+  /**
+   * Whether processes must send exactly what their charts send, even if the protocol declares
+   * `logs`. Default: false.
+   */
   readonly isExact?: boolean;
-  /** Whether to keep all actions, for {@link LogFollower.path}. The memory then grows with the log. */
+  /**
+   * Whether to keep all actions, for {@link LogFollower.path}. The memory then grows with the log.
+   */
   readonly keepsPath?: boolean;
   /**
    * Called with each step in order, once later events no longer change it: up to 256 events later.
@@ -63,11 +77,12 @@ export interface FollowOptions {
 }
 
 /**
- * Follows the events of a run in the model, one by one, and evaluates the safety properties in every state on the way.
+ * Follows the events of a run in the model, one by one, and evaluates the safety properties in
+ * every state on the way.
  *
- * It takes the steps of {@link Reference}, which `check` explores too. An event is first explained without a fault. If a
- * later one then has no explanation, the last events are explained again with everything that the model allows: faults,
- * other inputs, and steps that are missing in the log.
+ * It takes the steps of {@link Reference}, which `check` explores too. An event is first explained
+ * without a fault. If a later one then has no explanation, the last events are explained again with
+ * everything that the model allows: faults, other inputs, and steps that are missing in the log.
  *
  * Cost: one step of a chart for each event of a complete log. The memory doesn't grow with the log.
  */
@@ -138,7 +153,10 @@ export class LogFollower {
     );
   }
 
-  /** If a limit has ended the last search for another explanation: what an explanation beyond that limit would have to assume. */
+  /**
+   * If a limit has ended the last search for another explanation: what an explanation beyond that
+   * limit would have to assume.
+   */
   get limit(): string | undefined {
     return this.#isCutOff ? 'the log leaves out more steps than were tried' : undefined;
   }
@@ -150,8 +168,9 @@ export class LogFollower {
   /**
    * Takes the next event.
    *
-   * @param waits - Whether the event can be taken later: if it receives a message that was not sent yet (`message`), or also
-   * if it would violate a property now (`violation`). Then no unlikely explanation is searched for.
+   * @param waits - Whether the event can be taken later: if it receives a message that was not sent
+   *   yet (`message`), or also if it would violate a property now (`violation`). Then no unlikely
+   *   explanation is searched for.
    * @returns The actions that explain it, or why none do. Then the follower stays in its state.
    */
   take(event: LoggedEvent, waits?: 'message' | 'violation'): readonly Action[] | Unexplained {
@@ -168,7 +187,10 @@ export class LogFollower {
     return this.#best.uncheckedFields;
   }
 
-  /** Whether a received message could also be a later, equal message that its sender hasn't logged yet. @internal */
+  /**
+   * Whether a received message could also be a later, equal message that its sender hasn't logged
+   * yet. @internal
+   */
   isAmbiguous(event: LoggedEvent): boolean {
     return this.#steps.isAmbiguous(this.#best, withOpaqueTexts(event, this.#opaque));
   }
@@ -211,7 +233,10 @@ export class LogFollower {
     return actionsOf(this.#best.steps);
   }
 
-  /** Whether an event receives a message that its sender can still send, because the sender logs what it sends. */
+  /**
+   * Whether an event receives a message that its sender can still send, because the sender logs
+   * what it sends.
+   */
   #isEarly(event: LoggedEvent): boolean {
     if (event.kind !== 'received') return false;
     const { from } = event.message as EventData & { readonly from?: unknown };
@@ -230,19 +255,23 @@ export class LogFollower {
     );
   }
 
-  /** Looks for another explanation of the log if every explanation in `found` violates a property that held before. */
+  /**
+   * Looks for another explanation of the log if every explanation in `found` violates a property
+   * that held before.
+   */
   #withoutViolation(found: readonly Explanation[], event: LoggedEvent): readonly Explanation[] {
     const isGood = (one: Explanation) => this.#isGood(one);
     if (found.length === 0 || found.some(isGood)) return found;
-    // Try missing steps of all processes: the property may hold only because another process's timer has fired, as when a lease ends.
+    // Try missing steps of all processes: the property may hold only because another process's
+    // timer has fired, as when a lease ends.
     const processes = this.model.processes.map(({ id }) => id);
     const others = this.#reconsider(event, isGood, processes);
     return others.length > 0 ? others : found;
   }
 
   /**
-   * Explains an event as if it had happened before the last ones of other processes, without a violation. Returns whether
-   * that is possible.
+   * Explains an event as if it had happened before the last ones of other processes, without a
+   * violation. Returns whether that is possible.
    */
   #takeEarlier(event: LoggedEvent): boolean {
     const { length } = this.#recent;
@@ -280,7 +309,8 @@ export class LogFollower {
     const onStep = this.#onStep;
     if (onStep === undefined) return;
     const until = (this.#best.path?.events ?? 0) - eventsLeft;
-    // Steps are passed on in batches, because reaching them means walking back through all later events.
+    // Steps are passed on in batches, because reaching them means walking back through all later
+    // events.
     if (until < this.#settled + eventsLeft) return;
     const settled: Path[] = [];
     for (let part = this.#best.path; part && part.events > this.#settled; part = part.before) {
@@ -296,8 +326,9 @@ export class LogFollower {
   }
 
   /**
-   * The names of the safety properties that the steps of the last event violate, or earlier ones that it has explained in
-   * another way. Another explanation without a violation would have been preferred.
+   * The names of the safety properties that the steps of the last event violate, or earlier ones
+   * that it has explained in another way. Another explanation without a violation would have been
+   * preferred.
    */
   violations(): readonly string[] {
     return this.#violations;
@@ -328,7 +359,10 @@ export class LogFollower {
     this.#records.set(process, { record, count: last?.record === record ? last.count + 1 : 1 });
   }
 
-  /** Takes the missing steps of a process as if it had not crashed yet, then the crash and the start. */
+  /**
+   * Takes the missing steps of a process as if it had not crashed yet, then the crash and the
+   * start.
+   */
   #takeMissed(
     { stored: _, ...start }: LoggedEvent & { readonly kind: 'started' },
     missed: readonly LoggedEvent[],
@@ -347,7 +381,8 @@ export class LogFollower {
     for (const event of [...missed, { kind: 'crashed', process: id } as const, start]) {
       const taken = this.#take(event, undefined);
       if (!isExplained(taken)) {
-        // Restore the follower's state, because the `started` event may be tried again once a message that it needs has been sent.
+        // Restore the follower's state, because the `started` event may be tried again once a
+        // message that it needs has been sent.
         this.#explanations = explanations;
         this.#recent = recent;
         if (record === undefined) this.#records.delete(id);
@@ -360,10 +395,12 @@ export class LogFollower {
   }
 
   /**
-   * Explains the last events again with steps that are missing in the log. It goes back as few events as possible.
+   * Explains the last events again with steps that are missing in the log. It goes back as few
+   * events as possible.
    *
    * @param isGood - Whether an explanation is wanted. Default: any.
-   * @param processes - The processes whose missing steps are tried. Default: those that can make an event possible.
+   * @param processes - The processes whose missing steps are tried. Default: those that can make an
+   *   event possible.
    */
   #reconsider(
     event: LoggedEvent,
@@ -389,7 +426,8 @@ export class LogFollower {
    * The explanations of an event with up to a few missing steps before it, and with faults.
    *
    * @param events - The event, and those that follow.
-   * @param search - `isLast`: whether only the last event is explained. Then the explanations with the fewest missing steps are enough.
+   * @param search - `isLast`: whether only the last event is explained. Then the explanations with
+   *   the fewest missing steps are enough.
    */
   #explainWithMissing(
     explanations: readonly Explanation[],
@@ -431,7 +469,10 @@ export class LogFollower {
       .slice(0, explanationsMax);
   }
 
-  /** The processes whose missing steps can make an event possible: its own, and a sender that doesn't log what it sends. */
+  /**
+   * The processes whose missing steps can make an event possible: its own, and a sender that
+   * doesn't log what it sends.
+   */
   #processesBefore(event: LoggedEvent): readonly ProcessId[] {
     if (event.kind !== 'received') return [event.process];
     const from = String((event.message as { readonly from?: unknown }).from);

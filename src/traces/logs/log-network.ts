@@ -6,14 +6,19 @@ import { queueFor, messageKey, ordersFrom } from '../../engine/reference/referen
 import type { ReferenceMessage, ReferenceState } from '../../engine/reference/reference-state.ts';
 import type { OptionalKind } from './logged-event.ts';
 
-/** More messages in flight to one process than this count as lost, if the network may lose messages. */
+/**
+ * More messages in flight to one process than this count as lost, if the network may lose messages.
+ */
 const inFlightMax = 1000;
-/** The maximum number of messages to one process that were received, or may have been, and can arrive again. */
+/**
+ * The maximum number of messages to one process that were received, or may have been, and can
+ * arrive again.
+ */
 const repeatedMax = 100;
 
 /**
- * The network of a model while a log is followed. It finds the actions that deliver a logged message, and limits how
- * many messages stay in flight.
+ * The network of a model while a log is followed. It finds the actions that deliver a logged
+ * message, and limits how many messages stay in flight.
  */
 export class LogNetwork {
   /** The processes to which so many messages were in flight that the oldest were forgotten. */
@@ -87,7 +92,10 @@ export class LogNetwork {
     return networkBetween(this.#model, { from: String(from), to });
   }
 
-  /** A received message as the chart understands it, if its sender has log rules. Of equal ones in the log, the last counts. */
+  /**
+   * A received message as the chart understands it, if its sender has log rules. Of equal ones in
+   * the log, the last counts.
+   */
   sentByRules(state: ReferenceState, { from, ...message }: EventData, to: ProcessId) {
     if (this.#model.processes.find(({ id }) => id === from)?.logRules === undefined)
       return undefined;
@@ -104,7 +112,10 @@ export class LogNetwork {
     if (left !== undefined) this.#repeatable.add(left);
   }
 
-  /** Forgets the oldest messages that were received, and the oldest ones that the network may have lost. */
+  /**
+   * Forgets the oldest messages that were received, and the oldest ones that the network may have
+   * lost.
+   */
   pruned(state: ReferenceState): ReferenceState {
     const { loss, duplication, delivery } = this.#model.network;
     const isReceiptLogged = !this.#unlogged.has('received');

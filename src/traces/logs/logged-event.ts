@@ -1,4 +1,6 @@
-/** The events in the log of a real system, and the relaxed model that such a log is compared with. */
+/**
+ * The events in the log of a real system, and the relaxed model that such a log is compared with.
+ */
 import {
   faultKindsOn,
   limitOf,
@@ -18,7 +20,10 @@ export type LoggedEvent = {
   readonly process: ProcessId;
   /** The number of the storage record that was written with this step. Absent if none was. */
   readonly record?: number;
-  /** What `Date.now()` gave in the step that the event starts. Needed if a chart or a property reads the clock. */
+  /**
+   * What `Date.now()` gave in the step that the event starts. Needed if a chart or a property reads
+   * the clock.
+   */
   readonly now?: number;
 } & (
   | {
@@ -45,8 +50,8 @@ export type LoggedEvent = {
 export type OptionalKind = Exclude<LoggedEvent['kind'], 'started' | 'crashed'>;
 
 /**
- * The model that logs are compared with: the protocol with as many crashes, losses and duplicates as happen, if it allows any,
- * and with timers that fire at any time.
+ * The model that logs are compared with: the protocol with as many crashes, losses and duplicates
+ * as happen, if it allows any, and with timers that fire at any time.
  */
 export function modelForLogs(protocol: Protocol, choices: ModelChoices = {}): Model {
   const declared = modelOf(protocol, choices);
@@ -78,7 +83,8 @@ export function modelForLogs(protocol: Protocol, choices: ModelChoices = {}): Mo
     ...choices,
     network: {
       ...choices.network,
-      // A real network delivers a message twice if it is sent twice, so a `set` becomes `unordered`.
+      // A real network delivers a message twice if it is sent twice, so a `set` becomes
+      // `unordered`.
       ...(network.order === 'set' && network.delivery !== 'keeps' && { order: 'unordered' }),
       ...Object.fromEntries(unlimited),
     },
@@ -90,13 +96,15 @@ export function modelForLogs(protocol: Protocol, choices: ModelChoices = {}): Mo
     faults: { ...chosen, ...(chosen.crash && { crash: withoutLimits(chosen.crash) }) },
     time: { timeouts: 'nondeterministic' },
     protocol,
-    // No log has the event `connectionClosed`, and `run` delivers old replies to a restarted process.
+    // No log has the event `connectionClosed`, and `run` delivers old replies to a restarted
+    // process.
     processes: model.processes.map((one) =>
       one.server ? { ...one, server: { ...one.server, withRestarts: undefined } } : one,
     ),
   };
-  // A property that an uncounted fault of the protocol excuses is left out, because a log needn't show that fault. A
-  // fault that the protocol doesn't have only excuses a violation if the log shows it.
+  // A property that an uncounted fault of the protocol excuses is left out, because a log needn't
+  // show that fault. A fault that the protocol doesn't have only excuses a violation if the log
+  // shows it.
   const judged = Object.entries(model.properties).filter(([, one]) =>
     uncountedExcuses(real, one).every((kind) => mostOf(declared, kind) === 0),
   );

@@ -12,15 +12,16 @@ const waitingMax = 100_000;
 /** The options of {@link LogMerger}. */
 export interface MergeOptions {
   /**
-   * Whether the events of different processes may have happened in another order than that in which they are taken, as in
-   * logs of several machines. An event that would violate a property then waits as long as others can come first.
+   * Whether the events of different processes may have happened in another order than that in which
+   * they are taken, as in logs of several machines. An event that would violate a property then
+   * waits as long as others can come first.
    */
   readonly isUnordered?: boolean;
 }
 
 /**
- * Follows events whose order is right only within each process, such as those of several logs. An event waits until the
- * message that it receives was sent.
+ * Follows events whose order is right only within each process, such as those of several logs. An
+ * event waits until the message that it receives was sent.
  */
 export class LogMerger {
   readonly #follower: LogFollower;
@@ -28,7 +29,9 @@ export class LogMerger {
   readonly #onTaken: (event: LoggedEvent) => void;
   readonly #waits: 'message' | 'violation';
 
-  /** @param onTaken - Is called after each explained event, for example to evaluate the properties. */
+  /**
+   * @param onTaken - Is called after each explained event, for example to evaluate the properties.
+   */
   constructor(
     follower: LogFollower,
     onTaken: (event: LoggedEvent) => void = () => undefined,
@@ -39,12 +42,16 @@ export class LogMerger {
     this.#waits = isUnordered ? 'violation' : 'message';
   }
 
-  /** Takes the next event of a process. Returns the first event that can't be explained, if there is one. */
+  /**
+   * Takes the next event of a process. Returns the first event that can't be explained, if there is
+   * one.
+   */
   take(event: LoggedEvent): Unexplained | undefined {
     const queue = this.#waiting.get(event.process);
     if (queue !== undefined) {
       queue.push(event);
-      // The first queued event of this process still waits, and nothing has happened that could unblock it.
+      // The first queued event of this process still waits, and nothing has happened that could
+      // unblock it.
       return queue.length > waitingMax ? this.end() : undefined;
     }
     const early = this.#try(event, this.#waits);
@@ -57,7 +64,10 @@ export class LogMerger {
     return undefined;
   }
 
-  /** Takes the events that still wait, and returns the first one that can't be explained, if there is one. */
+  /**
+   * Takes the events that still wait, and returns the first one that can't be explained, if there
+   * is one.
+   */
   end(): Unexplained | undefined {
     for (;;) {
       const unexplained = this.#retry();
@@ -67,7 +77,10 @@ export class LogMerger {
     }
   }
 
-  /** Takes the first waiting event that has any explanation, however unlikely. If no event has one, returns the reason. */
+  /**
+   * Takes the first waiting event that has any explanation, however unlikely. If no event has one,
+   * returns the reason.
+   */
   #takeAnyWaiting(): Unexplained | undefined {
     let first: Unexplained | undefined;
     const waiting = [...this.#waiting];
@@ -131,7 +144,8 @@ export class LogMerger {
 /**
  * The trace that a log describes, for reports and files.
  *
- * @param events - All events from the start of the run, explained by a {@link LogFollower} of the same model.
+ * @param events - All events from the start of the run, explained by a {@link LogFollower} of the
+ *   same model.
  */
 export function traceOfLog(
   model: Model,
@@ -143,13 +157,15 @@ export function traceOfLog(
     const all = complete(new LogFollower(model, { unlogged, isExact }), events);
     return { follower, isWhole: all.every((event) => isExplained(follower.take(event))) };
   };
-  // Try without the protocol's log rules first, because only the exact steps of the charts can be replayed.
+  // Try without the protocol's log rules first, because only the exact steps of the charts can be
+  // replayed.
   const exact = follow(true);
   const byRules = exact.isWhole || model.protocol.logs === undefined ? exact : follow(false);
   const { follower } = byRules.isWhole ? byRules : exact;
   const reference = new Reference(model, startTime);
   const { initial, steps } = follower;
-  // Actions don't record times, so the trace of a log with clocks is built from its states instead of being replayed.
+  // Actions don't record times, so the trace of a log with clocks is built from its states instead
+  // of being replayed.
   const usesStates = follower !== exact.follower || events.some(({ now }) => now !== undefined);
   let state = (usesStates ? steps[0]?.before : undefined) ?? reference.start(initial);
   const start = reference.record(state);
@@ -160,7 +176,10 @@ export function traceOfLog(
   return { model, initial, ...stepsThrough(model, [start, ...after], follower.path) };
 }
 
-/** Completes a log with the steps that were stored but not logged before a crash, each inserted before its crash. */
+/**
+ * Completes a log with the steps that were stored but not logged before a crash, each inserted
+ * before its crash.
+ */
 function complete(follower: LogFollower, events: readonly LoggedEvent[]): readonly LoggedEvent[] {
   const all: LoggedEvent[] = [];
   for (const event of events) {

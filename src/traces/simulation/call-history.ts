@@ -24,8 +24,9 @@ export interface CallInterval {
   /** When the call began. */
   readonly called: CallMoment;
   /**
-   * `unexplained` is the first answer that no order explains, and `secondAnswer` is another answer to the client's last
-   * call. A call without an answer is `pending`, or `abandoned` if the client has called again.
+   * `unexplained` is the first answer that no order explains, and `secondAnswer` is another answer
+   * to the client's last call. A call without an answer is `pending`, or `abandoned` if the client
+   * has called again.
    */
   readonly status: 'answered' | 'unexplained' | 'secondAnswer' | 'pending' | 'abandoned';
   /** The answer, if there is one. */
@@ -35,7 +36,8 @@ export interface CallInterval {
 }
 
 /**
- * The calls that a `linearizable` monitor hears along a trace, in the order of their starts, up to the violation.
+ * The calls that a `linearizable` monitor hears along a trace, in the order of their starts, up to
+ * the violation.
  *
  * @param name - The name of a property.
  * @returns Nothing for any other property.
@@ -81,7 +83,10 @@ export function areOverlapping(one: CallInterval, other: CallInterval): boolean 
   return !isBefore(one, other) && !isBefore(other, one);
 }
 
-/** The key of the rule for a type of observation. As in XState, it is the type itself, or else the longest wildcard. */
+/**
+ * The key of the rule for a type of observation. As in XState, it is the type itself, or else the
+ * longest wildcard.
+ */
 export function ruleKeyFor({ rules }: HistoryRules, type: string): string | undefined {
   if (Object.hasOwn(rules, type)) return type;
   const keys = Object.keys(rules).sort((one, other) => other.length - one.length);

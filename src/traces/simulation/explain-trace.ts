@@ -1,4 +1,7 @@
-/** Replays a trace to collect what its text and its pictures show, such as the data that the violated property has read. */
+/**
+ * Replays a trace to collect what its text and its pictures show, such as the data that the
+ * violated property has read.
+ */
 import type { KeyPath } from '../../engine/audit/recorder.ts';
 import { monitorRules } from '../../protocol/observer.ts';
 import { abstractTrace, type AbstractTrace } from '../../engine/refinement.ts';
@@ -25,7 +28,9 @@ export interface TraceExplanation {
   readonly paths?: readonly KeyPath[];
   /** The observations of the monitors that the property has read. */
   readonly observations?: readonly StepObservation[];
-  /** How the processes look at the start and after each step. Empty for a protocol without looks. */
+  /**
+   * How the processes look at the start and after each step. Empty for a protocol without looks.
+   */
   readonly stateLooks?: readonly StateLooks[];
   /** If the trace ends with one round of a livelock, the number of steps before that round. */
   readonly roundStart?: number;
@@ -38,7 +43,10 @@ export interface TraceExplanation {
 /** The most steps of a trace that are replayed for an explanation. */
 const retracedMax = 2000;
 
-/** Looks are only evaluated for traces of up to this many steps, because a look may read the whole run in each step. */
+/**
+ * Looks are only evaluated for traces of up to this many steps, because a look may read the whole
+ * run in each step.
+ */
 const lookedMax = 300;
 
 /**
@@ -47,7 +55,8 @@ const lookedMax = 300;
  * @param property - The property that the trace violates or witnesses, if any.
  */
 export function explainTrace(trace: Trace, property: TraceProperty | undefined): TraceExplanation {
-  // Reading `cutOff` now caches the messages that a partition has dropped, which only the reference can tell.
+  // Reading `cutOff` now caches the messages that a partition has dropped, which only the reference
+  // can tell.
   for (const step of stepsOf(trace)) void step.cutOff;
   const explanation = explainForFile(trace, property);
   const stateLooks = hasLooks(trace)
@@ -68,7 +77,10 @@ export function hasLooks({ model, steps }: Trace): boolean {
   return Object.keys(model.protocol.looks).length > 0 && steps.length <= lookedMax;
 }
 
-/** The {@link firstMistake} of a trace that violates a property of this kind, if any. A long trace is only replayed in part. */
+/**
+ * The {@link firstMistake} of a trace that violates a property of this kind, if any. A long trace
+ * is only replayed in part.
+ */
 export function mistakeIn(trace: Trace, kind?: TraceProperty['kind']): Mistake | undefined {
   const { model, steps, cycle, recording } = trace;
   if (model.mutation === undefined || recording !== undefined) return undefined;
@@ -77,7 +89,10 @@ export function mistakeIn(trace: Trace, kind?: TraceProperty['kind']): Mistake |
   return firstMistake(end.path[retracedMax] ?? end, isStuck ? steps.length : cycle?.start);
 }
 
-/** The data that a property has read. The memory of a monitor counts as read, because it decides the monitor's state. */
+/**
+ * The data that a property has read. The memory of a monitor counts as read, because it decides the
+ * monitor's state.
+ */
 function explainReads(trace: Trace, name: string): TraceExplanation {
   const { model, steps, cycle } = trace;
   const property = model.properties[name];
@@ -115,7 +130,10 @@ function explainReads(trace: Trace, name: string): TraceExplanation {
   };
 }
 
-/** Collects the items of an iterable. If the spec throws an error, the list is empty, so that the trace can still be shown. */
+/**
+ * Collects the items of an iterable. If the spec throws an error, the list is empty, so that the
+ * trace can still be shown.
+ */
 function listedOrNone<Item>(items: () => Iterable<Item>): readonly Item[] {
   try {
     return [...items()];

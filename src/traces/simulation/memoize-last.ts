@@ -1,8 +1,8 @@
 /**
  * Caches the last result for each key. The result is reused as long as the companion is the same.
  *
- * For a step-by-step computation, pass the result of the previous step as the companion. Then each new step
- * costs only one computation, and branches share their common part.
+ * For a step-by-step computation, pass the result of the previous step as the companion. Then each
+ * new step costs only one computation, and branches share their common part.
  *
  * @param workOut - A pure function of the key and the companion.
  */

@@ -13,12 +13,18 @@ import { Step, type Effects, type StateLooks, type TakenStep } from './step.ts';
 import { ModelStepper } from './stepper.ts';
 import { messagesIn } from './traffic.ts';
 
-/** The first step of a mutation's run in which the correct protocol would have acted differently. Step 0 is the start. */
+/**
+ * The first step of a mutation's run in which the correct protocol would have acted differently.
+ * Step 0 is the start.
+ */
 export type Mistake = { readonly step: number } & (
   | { readonly kind: 'differs'; readonly actual: Conduct; readonly correct: Conduct }
   /** The correct chart doesn't have the step. */
   | { readonly kind: 'impossible'; readonly action: Action }
-  /** The protocol's own network, faults or timing rule the step out. `overtaken` is the type of a message that is due first. */
+  /**
+   * The protocol's own network, faults or timing rule the step out. `overtaken` is the type of a
+   * message that is due first.
+   */
   | { readonly kind: 'excluded'; readonly action: Action; readonly overtaken?: string }
   /** After the step, only the correct chart can take `next`. */
   | { readonly kind: 'omitted'; readonly next: Pick<Effects, 'action' | 'says' | 'command'> }
@@ -28,18 +34,23 @@ export type Mistake = { readonly step: number } & (
 export interface Conduct {
   /** The process after the step. */
   readonly process: ProcessRecord;
-  /** The messages and observations of the process, as far as they differ between the mutation and the correct protocol. */
+  /**
+   * The messages and observations of the process, as far as they differ between the mutation and
+   * the correct protocol.
+   */
   readonly emitted: readonly EventData[];
   readonly looks: StateLooks;
 }
 
 /**
- * Replays a run on the protocol without its mutation, and finds the first difference. That difference is a consequence of
- * the bug, but a later one may be what causes the violation.
+ * Replays a run on the protocol without its mutation, and finds the first difference. That
+ * difference is a consequence of the bug, but a later one may be what causes the violation.
  *
- * Cost: a few expansions for each step up to the mistake. Steps of earlier calls aren't replayed again.
+ * Cost: a few expansions for each step up to the mistake. Steps of earlier calls aren't replayed
+ * again.
  *
- * @param stuckFrom - For a deadlock or a cycle, the number of steps before it. From there, a missing step is a mistake, too.
+ * @param stuckFrom - For a deadlock or a cycle, the number of steps before it. From there, a
+ *   missing step is a mistake, too.
  * @returns Undefined if there is no mutation or no difference, or if a chart throws an error.
  */
 export function firstMistake(end: Step, stuckFrom = Infinity): Mistake | undefined {
@@ -59,7 +70,10 @@ export function firstMistake(end: Step, stuckFrom = Infinity): Mistake | undefin
   }
 }
 
-/** Finds a step in which the mutation lacks a timer or uses another delay. That counts as the mistake only if the run differs in nothing else, or first differs in its timing. */
+/**
+ * Finds a step in which the mutation lacks a timer or uses another delay. That counts as the
+ * mistake only if the run differs in nothing else, or first differs in its timing.
+ */
 function timerMistake(shared: readonly Step[], later: Mistake | undefined): Mistake | undefined {
   const action = later?.kind === 'impossible' ? later.action : undefined;
   if (later !== undefined && action?.kind !== 'tick' && action?.kind !== 'timeout')
@@ -74,14 +88,20 @@ function timerMistake(shared: readonly Step[], later: Mistake | undefined): Mist
   return undefined;
 }
 
-/** Moves the mistake from a crash to the later restart with amnesia. A mutation that erases durable data needs a crash first, but that crash isn't the bug. */
+/**
+ * Moves the mistake from a crash to the later restart with amnesia. A mutation that erases durable
+ * data needs a crash first, but that crash isn't the bug.
+ */
 function lostDisk(found: Mistake, path: readonly Step[]): Mistake | undefined {
   if (found.kind !== 'excluded' || found.action.kind !== 'crash') return undefined;
   const restart = path.slice(found.step).find(({ taken }) => taken && 'amnesia' in taken.action);
   return restart && { kind: 'excluded', step: restart.depth, action: restart.taken!.action };
 }
 
-/** The same step in the correct protocol, or the mistake by which it differs. The previous step must exist in the correct protocol too. */
+/**
+ * The same step in the correct protocol, or the mistake by which it differs. The previous step must
+ * exist in the correct protocol too.
+ */
 const twinOf = memoize((step: Step): Step | Mistake | undefined => {
   if (!step.isTaken()) return twinOfStart(step);
   const before = twinOf(step.before) as Step;
@@ -111,13 +131,19 @@ function exclusionAfter({ depth, model, state }: Step, action: Action): Mistake 
   return isOvertaken ? { ...mistake, overtaken: first.type } : mistake;
 }
 
-/** Whether the mutation changes a chart. If so, its faults only serve to show the bug. Otherwise, its faults are the bug. */
+/**
+ * Whether the mutation changes a chart. If so, its faults only serve to show the bug. Otherwise,
+ * its faults are the bug.
+ */
 function hasBrokenChart({ protocol, mutation = '' }: Model): boolean {
   const { charts, durable } = protocol.mutations[mutation] ?? {};
   return Object.keys({ ...charts, ...durable }).length > 0;
 }
 
-/** A stepper for the model without its mutation. Undefined if the mutation counts time differently, so that the steps of the two don't correspond. */
+/**
+ * A stepper for the model without its mutation. Undefined if the mutation counts time differently,
+ * so that the steps of the two don't correspond.
+ */
 const correctStepper = memoize((model: Model) => {
   if (hasBrokenChart(model)) return new ModelStepper(withoutMutation(model, 'charts'));
   const mutated = withDeclaredTick(model);
@@ -134,7 +160,8 @@ function twinOfStart(start: Step): Step | Mistake | undefined {
   const same = all[start.choice];
   const difference = same && differenceOf(start, same);
   if (same && !(difference && hasBrokenChart(start.model))) return same;
-  // The initial states for the choices of inputs come first, with the same numbers in both models. Only later ones, such as those with early crashes, depend on the charts.
+  // The initial states for the choices of inputs come first, with the same numbers in both models.
+  // Only later ones, such as those with early crashes, depend on the charts.
   const isNumberedAlike =
     start.choice < start.model.starts.length || all.length === start.stepper.starts.length;
   return isNumberedAlike ? difference : all.find((one) => !differenceOf(start, one));
@@ -145,7 +172,10 @@ function stepAfter(before: Step, action: Action): Step | undefined {
   return found && before.after(found.choice, found.taken);
 }
 
-/** Finds an action of the correct protocol with the same result as a step. A model lists only one of several crash points, or orders of a list, that have the same result. */
+/**
+ * Finds an action of the correct protocol with the same result as a step. A model lists only one of
+ * several crash points, or orders of a list, that have the same result.
+ */
 function equalVariant(before: Step, step: TakenStep): Step | undefined {
   const { action } = step.taken;
   if (action.kind !== 'crash' && !('received' in action)) return undefined;
@@ -179,7 +209,10 @@ function differenceOf(step: Step, twin: Step, agrees = hasStateAndData): Mistake
   return undefined;
 }
 
-/** Whether a process has the state and context that it has in the correct protocol. An extra field or region of the mutation is ignored: the mistake is the step that uses it. */
+/**
+ * Whether a process has the state and context that it has in the correct protocol. An extra field
+ * or region of the mutation is ignored: the mistake is the step that uses it.
+ */
 function hasStateAndData(actual: ProcessRecord, { state, context }: ProcessRecord): boolean {
   return (
     withoutEach(statePaths(state), statePaths(actual.state)).length === 0 &&
@@ -187,7 +220,9 @@ function hasStateAndData(actual: ProcessRecord, { state, context }: ProcessRecor
   );
 }
 
-/** The messages and observations of a process in a step, even those that never enter the network. */
+/**
+ * The messages and observations of a process in a step, even those that never enter the network.
+ */
 function emitted(step: Step, process: string): readonly EventData[] {
   const ofProcess = (messages: readonly Envelope[]) =>
     messages.filter(({ from }) => from === process).map((message) => ({ ...message }));
@@ -199,7 +234,10 @@ function emitted(step: Step, process: string): readonly EventData[] {
   return emissions.map(({ event }) => jsonData({ ...event, from: process }) as EventData);
 }
 
-/** The events in which two lists differ, compared by type and receiver. If only the order differs, the messages of a queue whose order is affected. */
+/**
+ * The events in which two lists differ, compared by type and receiver. If only the order differs,
+ * the messages of a queue whose order is affected.
+ */
 function unshared(model: Model, one: readonly EventData[], other: readonly EventData[]) {
   const odd = [...withoutEach(one, other), ...withoutEach(other, one)];
   const isOdd = (event: EventData) =>
@@ -218,7 +256,10 @@ function unshared(model: Model, one: readonly EventData[], other: readonly Event
   return orders.find(([first, second]) => !isSameData(first, second)) ?? rests;
 }
 
-/** The steps that the correct protocol can take after a step, and that the mutation lacks or ignores. */
+/**
+ * The steps that the correct protocol can take after a step, and that the mutation lacks or
+ * ignores.
+ */
 function omissionsAfter(step: Step): readonly Mistake[] {
   return (twinOf(step) as Step).enabled
     .filter(({ action, isIdle }) => !isIdle && 'process' in action && !isFault(action))

@@ -20,13 +20,13 @@ export type NearestViolation =
   | { readonly kind: 'none'; readonly isAll: boolean; readonly distinct: number };
 
 /**
- * Finds the shortest path from a state to a violation of an invariant, a step invariant or a `deadlockFree`
- * property. Liveness properties and refinements are ignored.
+ * Finds the shortest path from a state to a violation of an invariant, a step invariant or a
+ * `deadlockFree` property. Liveness properties and refinements are ignored.
  *
- * @param before - The path to the state: the index of an initial state, then for each step the index of its
- * action among the enabled ones, as `Stepper` lists them.
- * @param limits - The maximum number of distinct states to search; and, if only one safety property matters, its name.
- * A `reachable` property is then searched for, too.
+ * @param before - The path to the state: the index of an initial state, then for each step the
+ *   index of its action among the enabled ones, as `Stepper` lists them.
+ * @param limits - The maximum number of distinct states to search; and, if only one safety property
+ *   matters, its name. A `reachable` property is then searched for, too.
  *
  * Cost: a breadth-first search up to the violation.
  */
@@ -68,8 +68,8 @@ export function nearestViolation(
 }
 
 /**
- * Searches until there is a finding, and then to the end of its level. A deadlock is detected only when its
- * state is expanded, so it can be one step closer than a violation found before it.
+ * Searches until there is a finding, and then to the end of its level. A deadlock is detected only
+ * when its state is expanded, so it can be one step closer than a violation found before it.
  */
 function finishLevelOfFirst(search: BreadthFirst): void {
   let level = 0;

@@ -17,7 +17,8 @@ export interface StepObservation {
 /**
  * The observations along a trace, in order.
  *
- * @param types - The types to list, which may have wildcards. A monitor of the model has to hear each of them.
+ * @param types - The types to list, which may have wildcards. A monitor of the model has to hear
+ *   each of them.
  *
  * Cost: one replay of the trace.
  */
@@ -30,7 +31,9 @@ export function observationsIn(trace: Trace, types: readonly string[]): Iterable
   );
 }
 
-/** A trace of charts has no observations, so it is replayed with one more monitor, which lists them. */
+/**
+ * A trace of charts has no observations, so it is replayed with one more monitor, which lists them.
+ */
 function* replayedObservations({ model, initial, start, steps }: Trace, types: readonly string[]) {
   const recorder = {
     id: ' recorder',
@@ -39,7 +42,8 @@ function* replayedObservations({ model, initial, start, steps }: Trace, types: r
     policy: strictPolicy(),
   };
   const reference = new Reference({ ...model, monitors: [...model.monitors, recorder] });
-  // The extra monitor distinguishes more orders of the first steps, which can renumber the initial states. So the start is found by its data.
+  // The extra monitor distinguishes more orders of the first steps, which can renumber the initial
+  // states. So the start is found by its data.
   const isStart = (candidate: ReferenceState) => {
     const { processes, monitors = [] } = reference.record(candidate);
     return isSameData([processes, monitors.slice(0, -1)], [start.processes, start.monitors]);

@@ -26,7 +26,8 @@ export interface Reads {
  *
  * @param after - The state after the step.
  * @param before - The state before the step, which step invariants need.
- * @returns undefined if the property is not an invariant or a step invariant, or if it throws an error.
+ * @returns undefined if the property is not an invariant or a step invariant, or if it throws an
+ *   error.
  */
 export function readsOf(property: Property, after: View, before?: View): Reads | undefined {
   const there = new Map<string, unknown>();
@@ -51,25 +52,33 @@ export function readsOf(property: Property, after: View, before?: View): Reads |
   return { before: listed(there), here: listed(here) };
 }
 
-/** Simple values are shown, and lists of them. So are Sets and Maps. Of other objects, the fields that were read are shown. */
+/**
+ * Simple values are shown, and lists of them. So are Sets and Maps. Of other objects, the fields
+ * that were read are shown.
+ */
 function isShown(value: unknown): boolean {
   const isSimple = (one: unknown) => Object(one) !== one;
   if (value instanceof Set || value instanceof Map) return true;
   return Array.isArray(value) ? value.every(isSimple) : isSimple(value);
 }
 
-/** What a property asked for: a key of a context, a type of message, a state of a chart, or a clock. */
+/**
+ * What a property asked for: a key of a context, a type of message, a state of a chart, or a clock.
+ */
 export interface DataRead {
   readonly kind: 'context' | 'messages' | 'state' | 'time';
-  /** The key, the type, or the path of the state: `job.working`. Undefined for a whole context or all messages. */
+  /**
+   * The key, the type, or the path of the state: `job.working`. Undefined for a whole context or
+   * all messages.
+   */
   readonly name: string | undefined;
   /** The process or monitor. Undefined for messages and the true time. */
   readonly of: string | undefined;
 }
 
 /**
- * The data that a property of any kind asks for at the end of a trace, in that order. A step invariant also asks about the
- * state before.
+ * The data that a property of any kind asks for at the end of a trace, in that order. A step
+ * invariant also asks about the state before.
  *
  * @returns Nothing if the spec throws an error.
  *
@@ -120,7 +129,8 @@ export function dataReadAtEnd(trace: Trace, name: string): readonly DataRead[] {
 }
 
 /**
- * The paths of all values that a property of any kind reads in some states, such as `['db', 'context', 'rows', 'job']`.
+ * The paths of all values that a property of any kind reads in some states, such as
+ * `['db', 'context', 'rows', 'job']`.
  *
  * @param states - For a step invariant, the states before and after the step.
  */
@@ -155,7 +165,10 @@ export function monitorsRead(paths: readonly KeyPath[]): ReadonlySet<string> {
   return new Set(paths.flatMap(([call]) => /^monitor\((.*)\)$/s.exec(call!)?.[1] ?? []));
 }
 
-/** The paths of the states that a question is about, from its key: `0 matches {"job":"working"}` or `0 tag busy`. */
+/**
+ * The paths of the states that a question is about, from its key: `0 matches {"job":"working"}` or
+ * `0 tag busy`.
+ */
 function statesAskedBy(key: string, chart: ProcessDeclaration['chart']): readonly string[] {
   const [, verb, asked = ''] = /^\d+ (matches|tag) (.*)$/s.exec(key) ?? [];
   if (verb === undefined) return [];
@@ -163,7 +176,9 @@ function statesAskedBy(key: string, chart: ProcessDeclaration['chart']): readonl
   return nodesOf(chart).flatMap(({ tags, path }) => (tags.includes(asked) ? path.join('.') : []));
 }
 
-/** For each value that a violated property read, as `process field`, the properties that read it. */
+/**
+ * For each value that a violated property read, as `process field`, the properties that read it.
+ */
 export type ReadCauses = ReadonlyMap<string, readonly string[]>;
 
 /** A step whose violations are explained. */
@@ -191,7 +206,10 @@ export function readCauses({ model, state, view, before, violated }: Judged): Re
   return causes;
 }
 
-/** The values that explain a violation. If a step invariant reads a value in both states and finds it changed, the unchanged values are left out. */
+/**
+ * The values that explain a violation. If a step invariant reads a value in both states and finds
+ * it changed, the unchanged values are left out.
+ */
 function tellingReads({ before, here }: Reads): readonly ReadValue[] {
   const earlier = new Map(before.map(({ path, value }) => [path, value]));
   const unchanged = here.filter(
@@ -201,7 +219,10 @@ function tellingReads({ before, here }: Reads): readonly ReadValue[] {
   return hasChange ? here.filter((read) => !unchanged.includes(read)) : here;
 }
 
-/** Maps `server1.matches(leader)` to `server1 state` if it is true, and `server1.context.log.at` to `server1 log`. */
+/**
+ * Maps `server1.matches(leader)` to `server1 state` if it is true, and `server1.context.log.at` to
+ * `server1 log`.
+ */
 function partOf(path: string, value: unknown, ids: readonly string[]): string | undefined {
   const id = ids.find((one) => path.startsWith(`${one}.`));
   if (id === undefined) return undefined;

@@ -61,8 +61,8 @@ export function leadsBackTo(session: Run, taken: Enabled): number | undefined {
 }
 
 /**
- * Takes an action in the selected state. An action that was taken there before follows its branch; any other starts a
- * new one.
+ * Takes an action in the selected state. An action that was taken there before follows its branch;
+ * any other starts a new one.
  *
  * @param choice - The index of the enabled action.
  */
@@ -177,8 +177,8 @@ export function withBranchName(session: Run, tip: number, name: string): Run {
 }
 
 /**
- * Deletes a branch, unless it is the only one. If it is the current one, the branch that shares the most steps
- * becomes current.
+ * Deletes a branch, unless it is the only one. If it is the current one, the branch that shares the
+ * most steps becomes current.
  */
 export function withoutBranch(session: Run, tip: number): Run {
   const others = shownTips(session).filter(({ id }) => id !== tip);
@@ -226,7 +226,10 @@ export interface BranchComparison {
   }[];
 }
 
-/** Compares two branches: their common steps, then the rest side by side. Equal steps are matched in order. */
+/**
+ * Compares two branches: their common steps, then the rest side by side. Equal steps are matched in
+ * order.
+ */
 export function comparisonOf(session: Run, left: number, right: number): BranchComparison {
   const { depth: parting } = partingOf(session, left, right);
   const way = stepsTo(session, left);

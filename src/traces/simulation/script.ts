@@ -20,9 +20,14 @@ import { runTimingOf, type RunTiming } from '../../engine/system/time/clock-prob
 export type WrittenStep =
   string | readonly string[] | Action | number | ((enabled: Enabled) => boolean);
 
-/** A run in writing, from an initial state on. Links, trace files, and the stages of lessons are scripts. */
+/**
+ * A run in writing, from an initial state on. Links, trace files, and the stages of lessons are
+ * scripts.
+ */
 export interface Script<Written extends WrittenStep = WrittenStep> {
-  /** The choices that make the run's model. By default, the protocol with its default parameters. */
+  /**
+   * The choices that make the run's model. By default, the protocol with its default parameters.
+   */
   readonly model?: ModelChoices;
   /** The index of the initial state. 0 by default. */
   readonly initial?: number;
@@ -133,12 +138,14 @@ export interface RunChoices extends RunTiming {
 const retraced = new WeakMap<ModelStepper, Retraced>();
 
 /**
- * The path to a step as the indices that a new stepper follows, such as that of a worker or of whoever opens a link.
+ * The path to a step as the indices that a new stepper follows, such as that of a worker or of
+ * whoever opens a link.
  *
- * `Step.choice` can't be used for this. A stepper lists messages in the order in which it has first seen them, so its indices depend on
- * the other states that it has expanded.
+ * `Step.choice` can't be used for this. A stepper lists messages in the order in which it has first
+ * seen them, so its indices depend on the other states that it has expanded.
  *
- * Cost: one expansion for each step that is new since the last call, or for all steps of another branch.
+ * Cost: one expansion for each step that is new since the last call, or for all steps of another
+ * branch.
  */
 export function choicesTo({ stepper, path }: Step): RunChoices {
   const [root] = path as [Step];
@@ -172,7 +179,8 @@ export function choicesTo({ stepper, path }: Step): RunChoices {
 /**
  * Follows a whole script.
  *
- * @throws FaultlineError `FL505` if a step isn't possible, or if `*` fits several; the error of the spec, if it throws one.
+ * @throws FaultlineError `FL505` if a step isn't possible, or if `*` fits several; the error of the
+ *   spec, if it throws one.
  */
 export function runOfScript(stepper: ModelStepper, script: Script<string>): Run {
   const { session, steps: count, problem } = follow(begin(stepper, script.initial), script);
@@ -193,7 +201,10 @@ export function runOfScript(stepper: ModelStepper, script: Script<string>): Run 
   return session;
 }
 
-/** Whether an action has the written label, with or without the `from` and `to` of a stimulus. See {@link fitsLabel}. */
+/**
+ * Whether an action has the written label, with or without the `from` and `to` of a stimulus. See
+ * {@link fitsLabel}.
+ */
 export function fitsAction(written: string | undefined, action: Action): boolean {
   if (fitsLabel(written, labelOf(action))) return true;
   return mayHaveAddress(action) && fitsLabel(written, fullLabelOf(action));

@@ -7,8 +7,8 @@ import type { Step } from './step.ts';
 import { ModelStepper, type Choice, type Enabled, type Judgement } from './stepper.ts';
 
 /**
- * An interactive run of a model. You choose each step, see what it changes and what the properties say, and
- * can undo it. It is the public view of one branch of a run.
+ * An interactive run of a model. You choose each step, see what it changes and what the properties
+ * say, and can undo it. It is the public view of one branch of a run.
  *
  * Cost: one expansion for each step.
  */
@@ -43,7 +43,10 @@ export class Simulation {
     return this.#last.state;
   }
 
-  /** The enabled actions. This throws the errors of the spec, which `Step.enabled` would only record in `problem`. */
+  /**
+   * The enabled actions. This throws the errors of the spec, which `Step.enabled` would only record
+   * in `problem`.
+   */
   get #enabled(): readonly Enabled[] {
     return this.#stepper.enabled(this.#last.slots);
   }

@@ -3,7 +3,10 @@ import { isRecord } from '../../protocol/records.ts';
 import { Reference } from '../../engine/reference/reference.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 
-/** The entry of its role's `inputs` from which a process starts. The process gets the same input when it restarts. */
+/**
+ * The entry of its role's `inputs` from which a process starts. The process gets the same input
+ * when it restarts.
+ */
 export interface ChosenInput {
   /** The name of the process. */
   readonly process: string;
@@ -13,7 +16,9 @@ export interface ChosenInput {
   readonly input?: unknown;
 }
 
-/** The inputs from which the processes of a trace start. Processes with a single input are left out. */
+/**
+ * The inputs from which the processes of a trace start. Processes with a single input are left out.
+ */
 export function startInputs({ model, initial }: Trace): readonly ChosenInput[] {
   if (model.processes.every(({ inputs }) => inputs.length === 1)) return [];
   // Later initial states differ from the first ones in crashes or in the order of the first steps.
@@ -32,7 +37,10 @@ export interface InputPart {
   readonly value: unknown;
 }
 
-/** The parts of an input in which the role's other inputs differ from it. Both are given as JSON keeps them. */
+/**
+ * The parts of an input in which the role's other inputs differ from it. Both are given as JSON
+ * keeps them.
+ */
 export function distinctParts(
   value: unknown,
   all: readonly unknown[],

@@ -23,8 +23,8 @@ export interface GraphState {
   /** The index of the state. States near the initial states come first. */
   readonly id: number;
   /**
-   * A short description: a line for each process with the context values that vary between states, and a line
-   * for each message in flight.
+   * A short description: a line for each process with the context values that vary between states,
+   * and a line for each message in flight.
    */
   readonly label: string;
   /** Whether this is an initial state. */
@@ -33,7 +33,8 @@ export interface GraphState {
   /** The faults that have occurred so far. Missing if there are none. */
   readonly faults?: FaultCounts;
   /**
-   * The `invariant` and `deadlockFree` properties that the state violates. Present only with `judge`.
+   * The `invariant` and `deadlockFree` properties that the state violates. Present only with
+   * `judge`.
    */
   readonly violates?: readonly string[];
   /** Present if the state wasn't expanded, so its transitions are missing. */
@@ -72,8 +73,8 @@ export interface GraphOptions extends ModelChoices {
 const statesPerSlice = 10_000;
 
 /**
- * Builds the state graph of a protocol: all reachable states and the transitions between them. States outside
- * the constraint are excluded.
+ * Builds the state graph of a protocol: all reachable states and the transitions between them.
+ * States outside the constraint are excluded.
  *
  * @throws FaultlineError for an invalid option (`FL1xx`). SpecError for an error in a chart.
  *
@@ -107,7 +108,8 @@ export function graphRun(model: Model, statesMax: number): SearchRun {
 export function graphFound(run: SearchRun, model: Model, judge: boolean): StateGraph {
   for (;;) {
     const graph = graphNow(run, model, judge);
-    // Evaluating the properties may show that merged states differ after all. The search then has to start again.
+    // Evaluating the properties may show that merged states differ after all. The search then has
+    // to start again.
     if (!run.restartIfRefuted()) return graph;
     while (run.advance(statesPerSlice));
   }

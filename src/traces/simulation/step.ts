@@ -1,6 +1,6 @@
 /**
- * One step of a run, with all that the lab, the reports and the pictures want to know about it. Steps link to their
- * predecessors, so a simulation and a saved trace are read in the same way.
+ * One step of a run, with all that the lab, the reports and the pictures want to know about it.
+ * Steps link to their predecessors, so a simulation and a saved trace are read in the same way.
  */
 import { FaultlineError } from '../../base/errors.ts';
 import type { Partition } from '../../protocol/faults.ts';
@@ -64,17 +64,21 @@ interface Position {
   readonly choice: number;
 }
 
-/** An action with its effects, whether it was taken or can be. Traces don't record whether it changes nothing. */
+/**
+ * An action with its effects, whether it was taken or can be. Traces don't record whether it
+ * changes nothing.
+ */
 export type Effects = Omit<TraceStep, 'state'> & Partial<Pick<Choice, 'isIdle'>>;
 
 /** A step that is not an initial state. */
 export type TakenStep = Step & Pick<StepPlace, 'before' | 'taken'>;
 
 /**
- * A step of a run and the state after it, or an initial state. It answers every question about itself; each value is
- * computed on first use.
+ * A step of a run and the state after it, or an initial state. It answers every question about
+ * itself; each value is computed on first use.
  *
- * If the spec throws an error, `problem` has it, and the values that need the failing function are empty.
+ * If the spec throws an error, `problem` has it, and the values that need the failing function are
+ * empty.
  */
 export class Step {
   readonly model: Model;
@@ -88,7 +92,10 @@ export class Step {
   readonly depth: number;
   /** The partition after the step; undefined if the network is connected. */
   readonly partition: Partition | undefined;
-  /** Present in a run with live processes. Such a step has no position, and no action is enabled after it. */
+  /**
+   * Present in a run with live processes. Such a step has no position, and no action is enabled
+   * after it.
+   */
   readonly #recorded: TraceRecording['states'][number] | undefined;
   #position: Position | undefined;
   #initial: number | undefined;
@@ -111,8 +118,8 @@ export class Step {
   #answers: Map<(view: View) => boolean, boolean> | undefined;
 
   /**
-   * @param origin - Its position or, for a step of a trace, the trace. The position is then found on first use: text and
-   * most pictures don't need it.
+   * @param origin - Its position or, for a step of a trace, the trace. The position is then found
+   *   on first use: text and most pictures don't need it.
    */
   constructor(origin: Position | Trace, place?: StepPlace) {
     if ('stepper' in origin) this.#position = origin;
@@ -151,7 +158,10 @@ export class Step {
     return this.#located.slots;
   }
 
-  /** The index among the actions that were enabled, or the number of the initial state. Negative for a stretch of time. */
+  /**
+   * The index among the actions that were enabled, or the number of the initial state. Negative for
+   * a stretch of time.
+   */
   get choice(): number {
     return this.#initial ?? this.#located.choice;
   }
@@ -210,7 +220,10 @@ export class Step {
     return this.#recorded?.violated ?? violatedNames(this.judged);
   }
 
-  /** The values that each violated property read, as `process field`, with the names of these properties. */
+  /**
+   * The values that each violated property read, as `process field`, with the names of these
+   * properties.
+   */
   get causes(): ReadCauses {
     return (this.#causes ??= readCauses(this));
   }
@@ -261,14 +274,20 @@ export class Step {
     return this.#traffic as Traffic;
   }
 
-  /** Whether a process receives a message. A set holds each message once, so it delivers a duplicate immediately. */
+  /**
+   * Whether a process receives a message. A set holds each message once, so it delivers a duplicate
+   * immediately.
+   */
   get isDelivery(): boolean {
     const action = this.taken && begunIn(this.taken.action);
     if (action?.kind === 'duplicate') return deliversDuplicate(this.model, action);
     return action?.kind === 'deliver';
   }
 
-  /** The messages that a partition holds until it heals: those in flight when it starts, or else those sent into it. */
+  /**
+   * The messages that a partition holds until it heals: those in flight when it starts, or else
+   * those sent into it.
+   */
   get held(): readonly Envelope[] {
     const { partition, taken } = this;
     if (partition === undefined || taken === undefined || this.#dropsMessages) return [];
@@ -277,7 +296,8 @@ export class Step {
   }
 
   /**
-   * The messages that a partition drops: those in flight when it starts, or else those sent into it.
+   * The messages that a partition drops: those in flight when it starts, or else those sent into
+   * it.
    *
    * Cost: during such a partition, two steps of the reference interpreter.
    */
@@ -344,7 +364,10 @@ export class Step {
     return this.#truths ?? [];
   }
 
-  /** The last steps of the path for which a cached value isn't known yet. Callers loop over them, because recursion would overflow the stack on a long run. */
+  /**
+   * The last steps of the path for which a cached value isn't known yet. Callers loop over them,
+   * because recursion would overflow the stack on a long run.
+   */
   #pathSince(known: (step: Step) => unknown): readonly Step[] {
     const path: Step[] = [];
     for (const step of backwards(this)) {
@@ -374,10 +397,16 @@ export class Step {
   }
 }
 
-/** The last step of each trace. It is cached, because traces are immutable, and most are shown in several ways. */
+/**
+ * The last step of each trace. It is cached, because traces are immutable, and most are shown in
+ * several ways.
+ */
 const ends = new WeakMap<Trace, Step>();
 
-/** The last step of a trace, or its initial state if it has no steps. The opposite of {@link Step.traceWith}. */
+/**
+ * The last step of a trace, or its initial state if it has no steps. The opposite of
+ * {@link Step.traceWith}.
+ */
 export function endOf(trace: Trace): Step {
   const end =
     ends.get(trace) ??
@@ -436,7 +465,10 @@ export interface StateLooks {
   readonly problems?: readonly string[];
 }
 
-/** Evaluates the looks that a protocol declares. An error in a look must not hide the picture, so it becomes a problem. */
+/**
+ * Evaluates the looks that a protocol declares. An error in a look must not hide the picture, so it
+ * becomes a problem.
+ */
 function looksOf(step: Step): StateLooks {
   const { view, run } = step;
   const { looks, resource, outage } = step.model.protocol;
@@ -486,7 +518,10 @@ function pastStepOf(step: TakenStep): PastStep {
   };
 }
 
-/** The results of a property along a run, with equal neighbors merged. Undefined if the spec throws an error. */
+/**
+ * The results of a property along a run, with equal neighbors merged. Undefined if the spec throws
+ * an error.
+ */
 export type Truth = readonly ValueRange<Judgement | undefined>[];
 
 function withResult(truth: Truth, value: Judgement | undefined, depth: number): Truth {

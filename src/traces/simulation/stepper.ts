@@ -51,8 +51,8 @@ import { judgeShifting, shiftOf } from '../../engine/verdict/shifting-cycle.ts';
 /** An enabled action. */
 export interface Choice extends Omit<TraceStep, 'state'> {
   /**
-   * Whether it leaves the whole state unchanged. A partition changes the state although it changes no
-   * process.
+   * Whether it leaves the whole state unchanged. A partition changes the state although it changes
+   * no process.
    */
   readonly isIdle: boolean;
 }
@@ -62,8 +62,8 @@ export interface Judgement {
   readonly name: string;
   readonly property: Property;
   /**
-   * - `true`, `false`: the value in the current state or, for a step invariant, for the last step. `false`
-   *   for a `deadlockFree` property means a deadlock.
+   * - `true`, `false`: the value in the current state or, for a step invariant, for the last step.
+   *   `false` for a `deadlockFree` property means a deadlock.
    * - `no step`: a step invariant, and the last step changed nothing.
    * - `not judged`: a liveness property, which needs a whole behavior.
    */
@@ -97,8 +97,8 @@ export interface PartTaken {
 }
 
 /**
- * Computes the steps of a model and evaluates its properties. It stores no run, so the caller keeps the slots
- * of the states.
+ * Computes the steps of a model and evaluates its properties. It stores no run, so the caller keeps
+ * the slots of the states.
  *
  * Cost: one expansion for each list of enabled actions.
  */
@@ -106,7 +106,10 @@ export class ModelStepper {
   readonly model: Model;
   /** The slots of the initial states, in order. */
   readonly starts: readonly Int32Array[];
-  /** Whether a state meets the constraint of the protocol. It throws `FL302` if the constraint throws an error. */
+  /**
+   * Whether a state meets the constraint of the protocol. It throws `FL302` if the constraint
+   * throws an error.
+   */
   readonly isWithinBounds: (slots: Int32Array) => boolean;
   readonly #system: System;
   readonly #sink = new Successors();
@@ -131,8 +134,9 @@ export class ModelStepper {
   }
 
   /**
-   * The enabled actions of a state, in an order that never changes for this stepper. Those that change nothing come last.
-   * With fine ticks, a stretch of time follows them, so that you needn't wait one millisecond at a time.
+   * The enabled actions of a state, in an order that never changes for this stepper. Those that
+   * change nothing come last. With fine ticks, a stretch of time follows them, so that you needn't
+   * wait one millisecond at a time.
    *
    * @throws FaultlineError `FL2xx` if a chart throws an error in one of the steps.
    */
@@ -152,7 +156,9 @@ export class ModelStepper {
     return ms ? -ms / (this.model.time.tick ?? 1) : undefined;
   }
 
-  /** The step with an action, which may be a stretch of time. Undefined if the action isn't enabled. */
+  /**
+   * The step with an action, which may be a stretch of time. Undefined if the action isn't enabled.
+   */
   find(slots: Int32Array, action: Action): StepToTake | undefined {
     const choice = this.stretchChoice(action);
     const enabled = choice === undefined ? this.enabled(slots) : [];
@@ -160,7 +166,10 @@ export class ModelStepper {
     return taken && { choice: choice ?? enabled.indexOf(taken), taken };
   }
 
-  /** The enabled action with this index, if there is one. A negative number is a stretch of time: see {@link stepAt}. */
+  /**
+   * The enabled action with this index, if there is one. A negative number is a stretch of time:
+   * see {@link stepAt}.
+   */
   enabledAt(slots: Int32Array, place: number): Enabled | undefined {
     const step = stepAt(this.#system, slots, place, this.#sink);
     return step && this.#described(slots, step);
@@ -172,7 +181,8 @@ export class ModelStepper {
   }
 
   /**
-   * The states that a step enters and the transitions that it takes, in the chart of the acting process.
+   * The states that a step enters and the transitions that it takes, in the chart of the acting
+   * process.
    *
    * Cost: one expansion.
    *
@@ -187,7 +197,8 @@ export class ModelStepper {
   }
 
   /**
-   * What the acting process does in a step, including messages that are in flight already. Undefined if no process acts.
+   * What the acting process does in a step, including messages that are in flight already.
+   * Undefined if no process acts.
    *
    * Cost: one expansion.
    */
@@ -263,8 +274,8 @@ export class ModelStepper {
   }
 
   /**
-   * Describes a step. Its state and changes are computed on first access, because most steps of a long run are never
-   * displayed.
+   * Describes a step. Its state and changes are computed on first access, because most steps of a
+   * long run are never displayed.
    */
   #described(from: Int32Array, { action, slots }: SystemStep): Enabled {
     let known: readonly Change[] | undefined;

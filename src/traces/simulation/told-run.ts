@@ -8,7 +8,9 @@ import { endOf } from './step.ts';
 /** The title and the scenes of a textbook run, for a trace that takes its steps. */
 export interface ToldRun {
   readonly title: string;
-  /** The number of the step that violates the property. The run may go on until the damage shows. */
+  /**
+   * The number of the step that violates the property. The run may go on until the damage shows.
+   */
   readonly violatedAt: number;
   /** The scenes, each with the numbers of its first and its last step, from 1. */
   readonly scenes: readonly {
@@ -19,7 +21,8 @@ export interface ToldRun {
 }
 
 /**
- * Recognizes a textbook run by its steps, so that a saved trace or a link is told in the same words as the check.
+ * Recognizes a textbook run by its steps, so that a saved trace or a link is told in the same words
+ * as the check.
  *
  * @param property - The name of the property that the trace violates.
  */
@@ -43,7 +46,10 @@ export function toldRun(trace: Trace, property: string | undefined): ToldRun | u
   return { title: run.title, violatedAt, scenes };
 }
 
-/** The textbook runs that a protocol declares for a property, with the parameters and the mutation of a model. */
+/**
+ * The textbook runs that a protocol declares for a property, with the parameters and the mutation
+ * of a model.
+ */
 export function textbookRunsOf(
   { protocol, parameters, mutation }: Model,
   property: string | undefined,

@@ -11,7 +11,10 @@ import { networkBetween, shareQueue } from '../../protocol/server.ts';
 import type { Action } from '../../engine/system/action.ts';
 import type { Step, TakenStep } from './step.ts';
 
-/** One message of a run. It is the same object in every step, which distinguishes it from equal messages. States can't make that distinction. */
+/**
+ * One message of a run. It is the same object in every step, which distinguishes it from equal
+ * messages. States can't make that distinction.
+ */
 export interface TrackedMessage {
   readonly envelope: Envelope;
   /** A key that is the same for equal messages. */
@@ -24,23 +27,30 @@ export interface TrackedMessage {
 
 /** What a step does to messages. */
 export interface Traffic {
-  /** The messages that the step sends or duplicates. For an initial state, the messages in flight. */
+  /**
+   * The messages that the step sends or duplicates. For an initial state, the messages in flight.
+   */
   readonly sent: readonly TrackedMessage[];
   /** The message that the step delivers. It stays in flight if the network keeps messages. */
   readonly received?: TrackedMessage;
   /** The message that overtakes the earlier ones in its queue. */
   readonly overtaking?: TrackedMessage;
-  /** The messages that the step loses, including those that a partition drops when they are sent. */
+  /**
+   * The messages that the step loses, including those that a partition drops when they are sent.
+   */
   readonly lost: readonly TrackedMessage[];
-  /** The messages in flight after the step, in sending order or, in a FIFO network, in queue order. */
+  /**
+   * The messages in flight after the step, in sending order or, in a FIFO network, in queue order.
+   */
   readonly inFlight: readonly TrackedMessage[];
 }
 
 /**
  * Follows the messages through a step.
  *
- * Equal messages on the same channel are indistinguishable, so the first one sent counts as the first one delivered. In
- * a `set` network, sending a message that is already in flight does not create a new one.
+ * Equal messages on the same channel are indistinguishable, so the first one sent counts as the
+ * first one delivered. In a `set` network, sending a message that is already in flight does not
+ * create a new one.
  *
  * Cost: a comparison with the messages in flight for each one that is sent, delivered or lost.
  */
@@ -56,7 +66,8 @@ export function trafficOf(step: Step): Traffic {
   const inFlight = [...step.before.traffic.inFlight];
   const sent = messagesIn(changes, 'sent').map((envelope) => made(envelope));
   const gone = messagesIn(changes, 'gone').map((envelope) => made(envelope));
-  // A restart or a reordering can change an internal mark of a message. That looks like a removal and a send, but it is the same message.
+  // A restart or a reordering can change an internal mark of a message. That looks like a removal
+  // and a send, but it is the same message.
   if (['restart', 'reorder'].includes(begunIn(action).kind))
     for (const marked of [...sent]) if (remove(gone, marked)) remove(sent, marked);
   const copies: TrackedMessage[] = [];
@@ -98,7 +109,10 @@ export function trafficOf(step: Step): Traffic {
   };
 }
 
-/** The action that a step begins with: for a crash during a step, the interrupted action, whose message was already received. */
+/**
+ * The action that a step begins with: for a crash during a step, the interrupted action, whose
+ * message was already received.
+ */
 export function begunIn(action: Action): Action {
   return action.kind === 'crash' ? (action.during?.action ?? action) : action;
 }
@@ -121,7 +135,10 @@ function remove(messages: TrackedMessage[], { key }: TrackedMessage): boolean {
   return at >= 0;
 }
 
-/** The message that an action affects: the first of equal ones, or the one at a position in the queue. */
+/**
+ * The message that an action affects: the first of equal ones, or the one at a position in the
+ * queue.
+ */
 function affectedBy(
   model: Model,
   { from, process: to, message, place }: Extract<Action, { readonly from: string }>,
@@ -140,14 +157,19 @@ export function across(partition: Partition, messages: readonly Envelope[]): rea
   return messages.filter(({ from, to }) => separates(partition, from, to));
 }
 
-/** A state of the reference interpreter, from which a step can be taken with either kind of partition. */
+/**
+ * A state of the reference interpreter, from which a step can be taken with either kind of
+ * partition.
+ */
 export interface Replayed {
   readonly dropping: Reference;
   readonly holding: Reference;
   readonly state: ReferenceState;
 }
 
-/** Takes a step again with the reference interpreter. `before` is the result for the step before. */
+/**
+ * Takes a step again with the reference interpreter. `before` is the result for the step before.
+ */
 export function replayed(step: Step, before: Replayed | undefined): Replayed {
   if (step.isTaken() && before !== undefined) {
     return { ...before, state: before.dropping.apply(before.state, step.taken.action) };
@@ -164,8 +186,9 @@ function withHeldMessages(model: Model): Model {
 }
 
 /**
- * The messages that would be in flight after a step if partitions held messages instead of dropping them. Those that a
- * partition drops when they are sent are in no state, so this is the only way to find them.
+ * The messages that would be in flight after a step if partitions held messages instead of dropping
+ * them. Those that a partition drops when they are sent are in no state, so this is the only way to
+ * find them.
  */
 export function inFlightIfHeld(
   { taken }: TakenStep,

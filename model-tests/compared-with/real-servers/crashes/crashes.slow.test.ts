@@ -1,4 +1,7 @@
-/** Real servers and their client libraries judge what the ready-made roles do in a crash of either side. */
+/**
+ * Real servers and their client libraries judge what the ready-made roles do in a crash of either
+ * side.
+ */
 import * as fc from 'fast-check';
 import { existsSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
@@ -55,7 +58,9 @@ const lostReply: ScriptStep = {
 
 const lateWrite: ScriptStep = { kind: 'late call', call: ['client1', 'write'], next: 'read' };
 
-/** Expects that today's rules have the history of a script, and that an earlier version lacks it. */
+/**
+ * Expects that today's rules have the history of a script, and that an earlier version lacks it.
+ */
 async function expectMissedBy(
   version: ServerVersion,
   subject: RunningSubject,

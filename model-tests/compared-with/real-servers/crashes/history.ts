@@ -1,4 +1,7 @@
-/** Records what the clients of a real server see in a script, and decides whether the model has such a run. */
+/**
+ * Records what the clients of a real server see in a script, and decides whether the model has such
+ * a run.
+ */
 import { defineProtocol, modelOf, role, send, type Protocol } from 'faultline';
 import {
   Reference,
@@ -21,12 +24,18 @@ export interface Subject {
   readonly port: number;
   /** The role, in the state in which {@link reset} leaves the server. */
   readonly role: Role;
-  /** Whether the library keeps the order of concurrent calls. Otherwise, a client waits for each reply. */
+  /**
+   * Whether the library keeps the order of concurrent calls. Otherwise, a client waits for each
+   * reply.
+   */
   readonly pipelines: boolean;
   readonly reset: () => Promise<void>;
   readonly kill: () => Promise<void>;
   readonly start: () => Promise<void>;
-  /** Makes a client with the library's default options. It reports each message in the form of {@link shown}. */
+  /**
+   * Makes a client with the library's default options. It reports each message in the form of
+   * {@link shown}.
+   */
   readonly connect: (port: number, report: Reports) => Promise<LibraryClient>;
   /** The part of one of the role's messages that a client can see. */
   readonly shown: (message: EventData) => unknown;
@@ -50,7 +59,10 @@ export interface LibraryClient {
 /** An operation of a client. */
 export type Call = readonly [client: ClientId, operation: string];
 
-/** A step of a script. In a crash, some calls are in flight, and others follow while the server is down. */
+/**
+ * A step of a script. In a crash, some calls are in flight, and others follow while the server is
+ * down.
+ */
 export type ScriptStep =
   | { readonly kind: 'call'; readonly call: Call }
   | { readonly kind: 'client crash'; readonly call: Call }
@@ -79,7 +91,10 @@ interface Life {
   readonly reports: { isHeard: boolean };
 }
 
-/** Runs a script. Each client ends with the operation `read`, whose reply comes after all earlier ones. */
+/**
+ * Runs a script. Each client ends with the operation `read`, whose reply comes after all earlier
+ * ones.
+ */
 export async function historyOf(subject: Subject, script: readonly ScriptStep[]) {
   await subject.reset();
   const run = new ScriptRun(subject);
@@ -228,7 +243,10 @@ export function explainedCount(
     reference
       .stepsAmong(state, reference.candidatesOf(state, process).filter(isWanted))
       .map((step) => step.state);
-  /** Adds the states after steps that no client sees: the server executes a request or saves, or a message is lost or overtaken. */
+  /**
+   * Adds the states after steps that no client sees: the server executes a request or saves, or a
+   * message is lost or overtaken.
+   */
   const withHiddenSteps = (found: readonly ReferenceState[]) => {
     const all = new Map(found.map((state) => [reference.key(state), state]));
     for (const state of all.values()) {

@@ -11,7 +11,10 @@ import { Relay } from './relay.ts';
 
 const ttlSeconds = 9;
 
-/** Silences a client shortly before a renewal. Returns after how many seconds its key is gone, rounded up. */
+/**
+ * Silences a client shortly before a renewal. Returns after how many seconds its key is gone,
+ * rounded up.
+ */
 async function secondsUntilExpiry(port: number): Promise<number> {
   const relay = await Relay.open(port);
   const observer = new Etcd3({ hosts: `127.0.0.1:${port}` });

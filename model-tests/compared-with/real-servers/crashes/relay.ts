@@ -6,7 +6,10 @@ import { freePorts } from '../server-process.ts';
 /** What a relay holds back. */
 export type Held = 'nothing' | 'requests' | 'replies';
 
-/** The network between one client and a server on this machine. It can hold data back, so that a crash finds it in flight. */
+/**
+ * The network between one client and a server on this machine. It can hold data back, so that a
+ * crash finds it in flight.
+ */
 export class Relay {
   readonly port: number;
   readonly #listener: Server;
@@ -57,7 +60,9 @@ export class Relay {
     for (const pass of this.#waiting.splice(0)) pass();
   }
 
-  /** Runs a function, and waits a while for data to get stuck. Every timing gives a valid history. */
+  /**
+   * Runs a function, and waits a while for data to get stuck. Every timing gives a valid history.
+   */
   async catching(send: () => void): Promise<void> {
     const { length } = this.#waiting;
     send();
@@ -65,8 +70,8 @@ export class Relay {
   }
 
   /**
-   * Keeps the connections to the server open when the client goes, as a slow network does. Returns a function that passes on
-   * what is held, and then ends them.
+   * Keeps the connections to the server open when the client goes, as a slow network does. Returns
+   * a function that passes on what is held, and then ends them.
    */
   linger(): () => Promise<void> {
     const waiting = this.#waiting.splice(0);

@@ -15,7 +15,10 @@ import { RedisService } from '../redis-service.ts';
 import { startZooKeeper } from '../zookeeper-service.ts';
 import type { LibraryClient, Reports, Subject } from './history.ts';
 
-/** A subject whose server runs. `write` changes a counter, so a client can tell if that has happened twice. */
+/**
+ * A subject whose server runs. `write` changes a counter, so a client can tell if that has happened
+ * twice.
+ */
 export interface RunningSubject extends Subject {
   readonly operations: readonly ['write', 'read', ...string[]];
   readonly stop: () => Promise<void>;
@@ -24,7 +27,10 @@ export interface RunningSubject extends Subject {
 const host = '127.0.0.1';
 const ignore = () => undefined;
 
-/** For each operation, the request of the model, and the call of the library that returns what the client sees. */
+/**
+ * For each operation, the request of the model, and the call of the library that returns what the
+ * client sees.
+ */
 type Operations = Readonly<Record<string, readonly [object, () => Promise<unknown>]>>;
 
 function performing({ sends, gets }: Reports, operations: Operations): LibraryClient['perform'] {
@@ -72,7 +78,8 @@ export async function startRedisSubject(persistent: boolean): Promise<RunningSub
         exec: [{ type: 'exec', commands: [['INCR', 'n']] }, exec],
       });
       return {
-        // Redis would take a snapshot by itself after an hour, so the history doesn't show this one.
+        // Redis would take a snapshot by itself after an hour, so the history doesn't show this
+        // one.
         perform: async (name) => void (await (name === 'save' ? client.save() : perform(name))),
         ping: () => client.ping(),
         close: () => client.disconnect(),
@@ -131,7 +138,10 @@ export async function startEtcdSubject(): Promise<RunningSubject> {
   };
 }
 
-/** ZooKeeper with node-zookeeper-client. A client sees the version of a node, and the number of its children. */
+/**
+ * ZooKeeper with node-zookeeper-client. A client sees the version of a node, and the number of its
+ * children.
+ */
 export async function startZooKeeperSubject(): Promise<RunningSubject> {
   const { port: serverPort, server, stop } = await startZooKeeper();
   const path = { directory: '', name: 'a', sequence: null };
@@ -214,7 +224,8 @@ export async function startZooKeeperSubject(): Promise<RunningSubject> {
             ),
         ],
       };
-      // Replies are reported in their callbacks, because a promise would let a later event overtake them.
+      // Replies are reported in their callbacks, because a promise would let a later event overtake
+      // them.
       const call = (name: string, report: Reports['gets']) =>
         new Promise<void>((resolve, reject) =>
           calls[name]![1]((error, message) =>
@@ -245,7 +256,8 @@ export async function startTableSubject(): Promise<RunningSubject> {
     operations: ['write', 'read'],
     pipelines: false,
     shown: ({ type, fields }) => [type, fields],
-    // PostgreSQL's immediate shutdown. `kill -9` would spare the processes that serve the connections.
+    // PostgreSQL's immediate shutdown. `kill -9` would spare the processes that serve the
+    // connections.
     kill: () => server.kill('SIGQUIT'),
     start: () => server.start(),
     stop,

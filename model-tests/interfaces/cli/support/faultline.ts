@@ -30,7 +30,10 @@ export function faultline(words: readonly string[], options: RunOptions = {}): P
   return run([...program, ...words], options);
 }
 
-/** Runs a line of shell in which `faultline` and `npx faultline` are the program. The shell handles pipes and redirections. */
+/**
+ * Runs a line of shell in which `faultline` and `npx faultline` are the program. The shell handles
+ * pipes and redirections.
+ */
 export function shell(line: string, options: RunOptions = {}): Promise<Outcome> {
   const command = program.map((word) => `'${word}'`).join(' ');
   return run(['bash', '-c', `npx() { "$@"; }; faultline() { ${command} "$@"; }; ${line}`], options);
@@ -43,7 +46,8 @@ export function run(words: readonly string[], options: RunOptions = {}): Promise
   const child = spawn(file, args, {
     cwd,
     env: { PATH: process.env.PATH, LANG: 'C.UTF-8', TERM: 'xterm', ...env },
-    // Only if there is input: with a socket on stdin, bash assumes a remote shell and reads its start-up files.
+    // Only if there is input: with a socket on stdin, bash assumes a remote shell and reads its
+    // start-up files.
     stdio: [input === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'],
   });
   // A program that ends before it has read all input closes the pipe.
@@ -61,7 +65,10 @@ export function run(words: readonly string[], options: RunOptions = {}): Promise
   });
 }
 
-/** The lines that are too long for a terminal of 80 columns, except for long words and for commands to paste. */
+/**
+ * The lines that are too long for a terminal of 80 columns, except for long words and for commands
+ * to paste.
+ */
 export function linesTooLong(text: string): readonly string[] {
   const isFree = (line: string) => !/\S\s+\S/.test(line) || line.startsWith('  npx faultline ');
   return text.split('\n').filter((line) => [...line].length > 80 && !isFree(line));

@@ -9,9 +9,9 @@ let child: ChildProcess | undefined;
 let last: Promise<unknown> = Promise.resolve();
 
 /**
- * Runs `faultline` in a process that is reused for the next command, because starting a process takes most of the
- * time of a short command. Modules are loaded only once, so don't use it for a spec that a test writes for a single
- * command or changes between two.
+ * Runs `faultline` in a process that is reused for the next command, because starting a process
+ * takes most of the time of a short command. Modules are loaded only once, so don't use it for a
+ * spec that a test writes for a single command or changes between two.
  */
 export function warmFaultline(
   words: readonly string[],

@@ -9,7 +9,10 @@ const shards = banks<ViewOf<typeof roles>>(['shard1', 'shard2'], (view, id) =>
       null),
 );
 
-/** The crash that blocks two-phase commit does not block a database whose processes are groups of servers. */
+/**
+ * The crash that blocks two-phase commit does not block a database whose processes are groups of
+ * servers.
+ */
 export const unblocked = lesson<typeof roles>({
   id: 'unblocked-by-a-new-leader',
   title: 'The next leader knows the decision',

@@ -9,7 +9,9 @@ const server1Elected = [
 ];
 /** server1 appends a command, but doesn't replicate it. */
 const v1AtServer1 = [...server1Elected, 'stimulus clientRequest(command=v1) at server1'];
-/** server2 leads term 2 with the vote of server3 and appends a command, but doesn't replicate it. */
+/**
+ * server2 leads term 2 with the vote of server3 and appends a command, but doesn't replicate it.
+ */
 const v2AtServer2 = [
   'timeout electionTimeout at server2',
   'deliver requestVote(term=2, lastLogIndex=0, lastLogTerm=0) server2 → server3',
@@ -49,7 +51,10 @@ const v1Committed = [
   'deliver appendEntries(term=1, prevLogIndex=0, prevLogTerm=0, entries=[{"term":1,"command":"v1"}], leaderCommit=0) server1 → server2',
   'deliver appended(term=1, success=true, index=1) server2 → server1',
 ];
-/** server2 commits v2 in term 2. server1 wins term 3 with a log of the same length, and overwrites it. */
+/**
+ * server2 commits v2 in term 2. server1 wins term 3 with a log of the same length, and overwrites
+ * it.
+ */
 const lostByLength = [
   ...v1AtServer1,
   ...v2AtServer2,

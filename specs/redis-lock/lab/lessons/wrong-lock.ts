@@ -8,7 +8,9 @@ const releases = ['resume client1', 'stimulus release at client1'];
 /** One bar tells the time: that of the key. */
 const plain = { ...noTokens.client1, bar: undefined };
 
-/** A slow client deletes the key of the next holder, unless the server compares before it deletes. */
+/**
+ * A slow client deletes the key of the next holder, unless the server compares before it deletes.
+ */
 export const wrongLock = lesson<typeof roles>({
   id: 'the-wrong-lock',
   title: 'Releasing the wrong lock',

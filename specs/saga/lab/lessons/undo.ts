@@ -9,7 +9,10 @@ const flightBooked = [
   'deliver ok service1 → orchestrator1',
 ];
 
-/** The orchestrator gives up and cancels both bookings. Only then does the request for the room arrive. */
+/**
+ * The orchestrator gives up and cancels both bookings. Only then does the request for the room
+ * arrive.
+ */
 const overtaken = [
   'timeout stepTimeout at orchestrator1',
   'deliver comp orchestrator1 → service2',

@@ -4,7 +4,10 @@ import { events, namesAbc, numbersOf } from '../three-processes.ts';
 
 const { a1, a2, a3, a4, b1, b2, b3, b4, c1, c2, c3, c4 } = events;
 
-/** The run of the lesson on vector clocks, with Lamport clocks: what a single number tells, and what it doesn't. */
+/**
+ * The run of the lesson on vector clocks, with Lamport clocks: what a single number tells, and what
+ * it doesn't.
+ */
 export const oneNumber = lesson<typeof roles>({
   id: 'one-number',
   title: 'Lamport clocks',

@@ -54,7 +54,10 @@ function stepsOfQueue(candidate: string): readonly string[] {
   ];
 }
 
-/** A candidate finds that its node is the first, reads the epoch of the last leader, and publishes the next one. */
+/**
+ * A candidate finds that its node is the first, reads the epoch of the last leader, and publishes
+ * the next one.
+ */
 function stepsOfLeader(candidate: string): readonly string[] {
   return [
     `deliver getChildren* ${candidate} → service`,

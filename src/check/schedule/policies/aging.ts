@@ -1,6 +1,7 @@
 /**
- * The policy of aging: the plain search on a variant in which the clock stands still and stored times move into the
- * past. If that search finishes, it has covered all time on its grid. See ADR 26.
+ * The policy of aging: the plain search on a variant in which the clock stands still and stored
+ * times move into the past. If that search finishes, it has covered all time on its grid. See
+ * ADR 26.
  */
 import { agesForThresholds, firstAgedModel } from '../../../searches/aging/adapter.ts';
 import type { CheckLedger } from '../check-ledger.ts';
@@ -13,8 +14,8 @@ import { workLimits } from '../work-limits.ts';
 import { plainPolicy } from './plain.ts';
 
 /**
- * Aging starts as soon as the code reads the clock. It is a plain search, so it gets its share and ends by the same
- * rules.
+ * Aging starts as soon as the code reads the clock. It is a plain search, so it gets its share and
+ * ends by the same rules.
  */
 export const agingPolicy: SearchPolicy = {
   ...plainPolicy,
@@ -23,8 +24,8 @@ export const agingPolicy: SearchPolicy = {
 };
 
 /**
- * The variant on which aging should run now. A new variant replaces the last one if the zone search has seen the code
- * compare times with a duration that aging hasn't tested.
+ * The variant on which aging should run now. A new variant replaces the last one if the zone search
+ * has seen the code compare times with a duration that aging hasn't tested.
  */
 function agedVariant(ledger: CheckLedger): Variant {
   const { model } = ledger;
@@ -32,9 +33,9 @@ function agedVariant(ledger: CheckLedger): Variant {
   if (aged === undefined)
     return furtherVariant(ledger, 'aging', firstAgedModel(model, ledger.options.sampledAfterMs));
   if ((aged.whyUnsearchable ?? ledger.stop) !== undefined || ledger.isFinal) return aged;
-  // While a search such as zones gets nearly all the work, the variant isn't replaced: zones may still find more
-  // durations, or prove the model.
-  // This rule changes the schedule of `check specs/examples/leader-election.ts`.
+  // While a search such as zones gets nearly all the work, the variant isn't replaced: zones may
+  // still find more durations, or prove the model. This rule changes the schedule of
+  // `check specs/examples/leader-election.ts`.
   if (ledger.hasLeader) return aged;
   const durationsMs = ledger.fact('comparisons')?.durationsMs ?? [];
   const ages = agesForThresholds(aged.model.clocks!.ages!, durationsMs);
@@ -46,14 +47,15 @@ function workMaxOfAging(variant: Variant): number {
   const { ledger, running } = variant;
   const { agesFirst, search, eventsMax } = ledger.options;
   const growth = growthIn(variant);
-  // If something keeps growing, aging only gets the minimum of work that every variant gets, unless only messages grow
-  // and a helper may cope with them.
+  // If something keeps growing, aging only gets the minimum of work that every variant gets, unless
+  // only messages grow and a helper may cope with them.
   if (growth && (!growth.isOfMessages || running.length === 1)) return 0;
-  // If the user of `faultline check` has set `--search plain` or `--events-max`, aging never gives up on a model that
-  // may be finite.
+  // If the user of `faultline check` has set `--search plain` or `--events-max`, aging never gives
+  // up on a model that may be finite.
   if (agesFirst && (search === 'breadth-first' || eventsMax !== undefined)) return Infinity;
   // If a delay has so many ticks that aging would have millions of states, aging gives up early.
-  // This rule changes the schedule of `check model-tests/designs/durations/tikv-lease-ticks.js --fixed`.
+  // This rule changes the schedule of
+  // `check model-tests/designs/durations/tikv-lease-ticks.js --fixed`.
   if (hasTooManyTicks(ledger) && mayGiveUpEarly(variant)) return workLimits.clocks.unlikely;
   return workLimits.clocks.likely;
 }

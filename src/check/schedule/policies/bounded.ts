@@ -1,6 +1,6 @@
 /**
- * The policy of the bounded search, which limits the copies of each message. If messages pile up, it decides the
- * properties that covering can't: deadlocks, liveness and traps.
+ * The policy of the bounded search, which limits the copies of each message. If messages pile up,
+ * it decides the properties that covering can't: deadlocks, liveness and traps.
  */
 import { isCoverable } from '../../../engine/system/unbounded-messages.ts';
 import type { Property } from '../../../protocol/property.ts';
@@ -13,10 +13,10 @@ import type { Variant } from '../variant.ts';
 import { workLimits } from '../work-limits.ts';
 
 /**
- * The bounded search joins a plain search with ever more messages in flight, if a property is open that covering can't
- * decide. It first waits a while for covering to decide the safety properties. `helperPolicy` in `provers.ts` adds the
- * conditions that all helpers share. Unlike the helpers that try to visit all states, this search also starts if a
- * process's data keeps growing.
+ * The bounded search joins a plain search with ever more messages in flight, if a property is open
+ * that covering can't decide. It first waits a while for covering to decide the safety properties.
+ * `helperPolicy` in `provers.ts` adds the conditions that all helpers share. Unlike the helpers
+ * that try to visit all states, this search also starts if a process's data keeps growing.
  */
 export const boundedPolicy = helperPolicy({
   name: 'bounded',
@@ -44,10 +44,10 @@ function isBeyondCovering(property: Property): boolean {
 }
 
 /**
- * Whether the bounded search should wait, because the covering search is still at work on a safety property and hasn't
- * taken long. The bounded search needs the local states of a complete covering search to tell that more copies
- * may show a bug.
- * This rule changes the schedule in `model-tests/searches/covering/covering.long.test.ts`.
+ * Whether the bounded search should wait, because the covering search is still at work on a safety
+ * property and hasn't taken long. The bounded search needs the local states of a complete covering
+ * search to tell that more copies may show a bug. This rule changes the schedule in
+ * `model-tests/searches/covering/covering.long.test.ts`.
  */
 function waitsForCovering(variant: Variant): boolean {
   const isCovering = variant.running.some(({ policy }) => policy.stores === 'any number of copies');

@@ -1,7 +1,7 @@
 /**
- * The policy of the checks with budgets that Faultline chooses if something keeps growing. These checks give a budget
- * of 1 to the fewest stimuli and timers that stop the growth, and then raise it. `budgeted-checks.ts` runs them. See
- * ADR 40.
+ * The policy of the checks with budgets that Faultline chooses if something keeps growing. These
+ * checks give a budget of 1 to the fewest stimuli and timers that stop the growth, and then raise
+ * it. `budgeted-checks.ts` runs them. See ADR 40.
  */
 import { BudgetedChecks } from '../budgeted-checks.ts';
 import type { CheckLedger } from '../check-ledger.ts';
@@ -16,7 +16,8 @@ import {
 import { overrunFactor, workLimits } from '../work-limits.ts';
 
 /**
- * The checks with budgets start once: when no proof is expected any more, and no search is getting nearly all the work.
+ * The checks with budgets start once: when no proof is expected any more, and no search is getting
+ * nearly all the work.
  */
 export const budgetsPolicy: SearchPolicy = {
   name: 'budgets',
@@ -25,8 +26,8 @@ export const budgetsPolicy: SearchPolicy = {
   needsNoTick: true,
   dueOn: (ledger, earlier) => {
     if (earlier.length > 0 || ledger.stop !== undefined || ledger.isFinal) return [];
-    // While zones or a new prover get nearly all the work, budgets wait: that search may still give a proof without
-    // them.
+    // While zones or a new prover get nearly all the work, budgets wait: that search may still give
+    // a proof without them.
     if (ledger.hasLeader) return [];
     return needsBudgets(ledger) ? [furtherVariant(ledger, 'budgets', ledger.model)] : [];
   },
@@ -34,8 +35,8 @@ export const budgetsPolicy: SearchPolicy = {
   share: (search) =>
     needsBudgets(search.variant.ledger) && hasWorkLeft(search) ? shares.full : shares.paused,
   ends: ({ variant }) => variant.ledger.isFinal,
-  // If the checks with budgets lose their memory, they end, and the highest budgets that they have completed are their
-  // result.
+  // If the checks with budgets lose their memory, they end, and the highest budgets that they have
+  // completed are their result.
   evict: (_, sliced) => ({ outcome: sliced.outcome(), state: 'abandoned' }),
 };
 
@@ -43,24 +44,26 @@ export const budgetsPolicy: SearchPolicy = {
 function needsBudgets(ledger: CheckLedger): boolean {
   const { primary, options, oddDelay } = ledger;
   const variants = [primary, ledger.last('aging') ?? primary];
-  // Faultline chooses no budgets for a mutant, because a mutant is checked with the budgets of the original protocol.
+  // Faultline chooses no budgets for a mutant, because a mutant is checked with the budgets of the
+  // original protocol.
   if (options.mutant !== undefined) return false;
-  // If the user's `statesMax` has ended a search, no budgets are chosen: that limit asks for `unknown`, and not for a
-  // smaller model.
-  // This rule changes the schedule in `model-tests/searches/turns/every-caller.slow.test.ts`.
+  // If the user's `statesMax` has ended a search, no budgets are chosen: that limit asks for
+  // `unknown`, and not for a smaller model. This rule changes the schedule in
+  // `model-tests/searches/turns/every-caller.slow.test.ts`.
   if (variants.some(isCutByStates)) return false;
   // If a search has covered all runs, or aging has decided the model, no budgets are needed.
   // This rule changes the schedule of `check model-tests/designs/thresholds/lock-escalation.js`.
   if (ledger.hasAllRuns || ledger.isDecidedByAging) return false;
-  // No budgets are needed if the model is decided, even if only for a limited number of copies of each message. That
-  // result covers any number of retries, which a budget for the retry timer wouldn't.
+  // No budgets are needed if the model is decided, even if only for a limited number of copies of
+  // each message. That result covers any number of retries, which a budget for the retry timer
+  // wouldn't.
   if (primary.timing === 'declared' && primary.isDecided) return false;
-  // If the climb has shown that a value keeps growing, and no proof is expected, budgets are needed.
-  // This rule changes the schedule of `check model-tests/designs/growing/election.ts`.
+  // If the climb has shown that a value keeps growing, and no proof is expected, budgets are
+  // needed. This rule changes the schedule of `check model-tests/designs/growing/election.ts`.
   if (variants.some(needsBound)) return true;
   if (!ledger.knows('growing list') || !primary.allowsHelpers) return false;
-  // If zones have met a growing list, budgets are needed when no search in ticks can run, or when those searches have
-  // ended without a result.
+  // If zones have met a growing list, budgets are needed when no search in ticks can run, or when
+  // those searches have ended without a result.
   const isProving = variants.some(({ searches }) => searches.some(isAwaitedProver));
   return oddDelay !== undefined || !(isProving || primary.isDecided);
 }
@@ -72,8 +75,8 @@ function hasWorkLeft(search: ScheduledSearch): boolean {
   const { ownWork = 0 } = search.status;
   const completed = search.fact('completed budgets');
   const callersMax = ledger.settings.workMax ?? Infinity;
-  // The checks get the most work until they have covered two overlapping jobs, which many bugs need.
-  // This rule changes the schedule of `check model-tests/designs/growing/election.ts`.
+  // The checks get the most work until they have covered two overlapping jobs, which many bugs
+  // need. This rule changes the schedule of `check model-tests/designs/growing/election.ts`.
   if (completed?.coversAll !== true || completed.max === 1)
     return ownWork < Math.min(untilCovered, callersMax);
   const nextFits = (workMax: number) =>
@@ -81,7 +84,7 @@ function hasWorkLeft(search: ScheduledSearch): boolean {
   // After that, the budgets rise only while the next check is expected to be cheap.
   if (nextFits(usual)) return true;
   const isMissed = (name: string) => !completed.reached().has(name);
-  // If another search has taken a transition that no run within the budgets takes, a higher budget may show a bug, so
-  // the checks get more work.
+  // If another search has taken a transition that no run within the budgets takes, a higher budget
+  // may show a bug, so the checks get more work.
   return nextFits(whileIncomplete) && [...ledger.reached.transitions].some(isMissed);
 }

@@ -1,7 +1,8 @@
 /**
- * The policy of the search `cheapest`, which checks all runs with at most k timeouts and stimuli, and raises k. A timed
- * model counts ticks instead of timeouts. The search finds bugs in runs that are longer than the budgets allow. In an
- * untimed model, the check also offers its bound if the checks with budgets give no result. See ADR 31.
+ * The policy of the search `cheapest`, which checks all runs with at most k timeouts and stimuli,
+ * and raises k. A timed model counts ticks instead of timeouts. The search finds bugs in runs that
+ * are longer than the budgets allow. In an untimed model, the check also offers its bound if the
+ * checks with budgets give no result. See ADR 31.
  */
 import { CheapestSearch } from '../../../searches/plain/cheapest.ts';
 import { withAids } from '../../aids.ts';
@@ -12,11 +13,15 @@ import { variantsNeedingHelp } from '../provers.ts';
 import { shares, type ScheduledSearch, type SearchPolicy } from '../search-policy.ts';
 import { overrunFactor, workLimits } from '../work-limits.ts';
 
-/** A bound this high gets little further work, because few bugs need more. A timeout or a stimulus causes a few steps. */
+/**
+ * A bound this high gets little further work, because few bugs need more. A timeout or a stimulus
+ * causes a few steps.
+ */
 const highBound = { events: 12, steps: 48 };
 
 /**
- * `cheapest` starts on a variant in which something keeps growing, once the checks with budgets are no longer at work.
+ * `cheapest` starts on a variant in which something keeps growing, once the checks with budgets are
+ * no longer at work.
  */
 export const cheapestPolicy: SearchPolicy = {
   name: 'cheapest',
@@ -24,8 +29,9 @@ export const cheapestPolicy: SearchPolicy = {
   decides: () => true,
   dropsObsolete: true,
   dueOn: (ledger) => {
-    // While the checks with budgets are at work, `cheapest` waits: their result is stronger, and may make it needless.
-    // This rule changes the schedule of `check model-tests/designs/growing/election.ts`.
+    // While the checks with budgets are at work, `cheapest` waits: their result is stronger, and
+    // may make it needless. This rule changes the schedule of
+    // `check model-tests/designs/growing/election.ts`.
     if (triesBudgets(ledger)) return [];
     return variantsNeedingHelp(ledger).filter(
       (variant) =>
@@ -35,7 +41,8 @@ export const cheapestPolicy: SearchPolicy = {
   start: (variant) => {
     const { model, options, ledger } = variant;
     // The bound of `cheapest` is only offered in an untimed model for which no budgets suffice. In
-    // a timed model, each tick counts toward the bound, so the bound could end all runs before a timeout fires.
+    // a timed model, each tick counts toward the bound, so the bound could end all runs before a
+    // timeout fires.
     const mayOffer = () =>
       model.time.timeouts !== 'timed' && endsAtBound(variant) && !ledger.isCoveredInBudgets;
     return new CheapestSearch(model, withAids({ ...options, workers: undefined }), mayOffer);
@@ -51,8 +58,8 @@ export const cheapestPolicy: SearchPolicy = {
 };
 
 /**
- * Whether `cheapest` has had its work. This doesn't depend on a test's timeout, because a lower bound on a slow computer
- * could hide a bug.
+ * Whether `cheapest` has had its work. This doesn't depend on a test's timeout, because a lower
+ * bound on a slow computer could hide a bug.
  */
 function hasHadItsWork(search: ScheduledSearch): boolean {
   const { ledger } = search.variant;
@@ -63,7 +70,8 @@ function hasHadItsWork(search: ScheduledSearch): boolean {
   const completed = search.fact('completed bound');
   if (completed === undefined) return ownWork >= (ledger.coveredScopes ? ample : usual);
   const { bound, factor, work, outcome } = completed;
-  // If the next bound would have more states than a caller such as `mutate` allows, `cheapest` stops at this one.
+  // If the next bound would have more states than a caller such as `mutate` allows, `cheapest`
+  // stops at this one.
   const nextStates = Math.max(states, bound.states * factor);
   if (ledger.settings.workMax && nextStates >= (ledger.options.statesMax ?? Infinity)) return true;
   const isDecided = outcome.properties.every(({ verdict }) => verdict !== 'unknown');

@@ -1,7 +1,8 @@
 /**
- * The policy of the climb, which raises numbers and lengths in random runs. It tells the other policies whether the
- * model keeps growing, and finds bugs behind high thresholds. If Faultline has chosen budgets, a bound or a horizon,
- * the check doesn't end until the climb has looked beyond them. See ADR 33.
+ * The policy of the climb, which raises numbers and lengths in random runs. It tells the other
+ * policies whether the model keeps growing, and finds bugs behind high thresholds. If Faultline has
+ * chosen budgets, a bound or a horizon, the check doesn't end until the climb has looked beyond
+ * them. See ADR 33.
  */
 import type { PropertyResult } from '../../../engine/verdict/verdict.ts';
 import { hasClocks } from '../../../protocol/model.ts';
@@ -23,13 +24,13 @@ import type { Variant } from '../variant.ts';
 import { workLimits } from '../work-limits.ts';
 
 /**
- * The weight of the climb's share of the work while the check doesn't wait for the climb: `rising` while a value rises
- * fast, and `idle` once nothing seems to grow.
+ * The weight of the climb's share of the work while the check doesn't wait for the climb: `rising`
+ * while a value rises fast, and `idle` once nothing seems to grow.
  */
 const weights = { rising: 4, idle: 0.0025 };
 /**
- * A model counts as narrow if its first search has found fewer states per depth than this, on average. The climb's runs
- * are cheap in such a model.
+ * A model counts as narrow if its first search has found fewer states per depth than this, on
+ * average. The climb's runs are cheap in such a model.
  */
 const narrowLevelStates = 100;
 
@@ -41,8 +42,9 @@ export const climbPolicy: SearchPolicy = {
   dueOn: (ledger, earlier) => {
     const { model, readsClock } = ledger;
     const last = earlier.at(-1)?.variant;
-    // The climb only starts a second time if the code has turned out to read the clock since the first climb started.
-    // This rule changes the schedule of `check specs/examples/growing/jobs.ts`.
+    // The climb only starts a second time if the code has turned out to read the clock since the
+    // first climb started. This rule changes the schedule of
+    // `check specs/examples/growing/jobs.ts`.
     if (last !== undefined && (hasClocks(last.model) || !readsClock)) return [];
     if (isNeedless(ledger) || !isDue(ledger)) return [];
     const withoutHorizon = readsClock ? { ...model, clocks: {} } : model;
@@ -62,22 +64,25 @@ export const climbPolicy: SearchPolicy = {
   },
   share: (search) => {
     const { ledger } = search.variant;
-    // After the verdicts are final, the climb only runs to tell the plain search whether a rising value has a maximum.
-    // It gets a full share, because the plain search waits for that answer.
-    // This rule changes the schedule of `check model-tests/designs/thresholds/lock-escalation.js --fixed`.
+    // After the verdicts are final, the climb only runs to tell the plain search whether a rising
+    // value has a maximum. It gets a full share, because the plain search waits for that answer.
+    // This rule changes the schedule of
+    // `check model-tests/designs/thresholds/lock-escalation.js --fixed`.
     if (isNeedless(ledger)) return shares.full;
-    // If the climb has a counterexample that the check wants, it gets a full share to shorten it and hand it over.
-    // This rule changes the schedule of `check model-tests/designs/thresholds/order-saga.js`.
+    // If the climb has a counterexample that the check wants, it gets a full share to shorten it
+    // and hand it over. This rule changes the schedule of
+    // `check model-tests/designs/thresholds/order-saga.js`.
     if (search.status.hasFinding === true && wantsFindings(ledger)) return shares.full;
-    // If the verdicts rest on budgets, a bound or a horizon, the check waits until the climb has looked beyond that
-    // limit.
+    // If the verdicts rest on budgets, a bound or a horizon, the check waits until the climb has
+    // looked beyond that limit.
     const hasLimit = hasChosenLimit(ledger) || ledger.options.eventsMax !== undefined;
     // This rule changes the schedule of `check model-tests/designs/growing/election.ts`.
     if (hasLimit && hasWorkLeft(search)) return shares.full;
     return { weight: weightInBackground(search), isAwaited: false };
   },
-  // The climb ends once the verdicts are final. But after a proof by zones, it goes on while a rising value may have a
-  // maximum: the plain search needs to know whether it can finish counting the states.
+  // The climb ends once the verdicts are final. But after a proof by zones, it goes on while a
+  // rising value may have a maximum: the plain search needs to know whether it can finish counting
+  // the states.
   ends: ({ variant: { ledger } }) =>
     isNeedless(ledger) && !(ledger.knows('all runs covered') && mayHaveCeiling(ledger)),
 };
@@ -87,13 +92,13 @@ function isDue(ledger: CheckLedger): boolean {
   const { start, urgentStart } = workLimits.climb;
   const isProving = searches.some(mayProve);
   const mayRunBeside = readsClock ? options.eventsMax === undefined : primary.allowsHelpers;
-  // The user's bound may have cut off runs that were still waiting for a liveness goal. Once no prover is left, the
-  // climb continues those runs to look for a livelock.
-  // This rule changes the schedule in `model-tests/searches/bounds/designs.long.test.ts`.
+  // The user's bound may have cut off runs that were still waiting for a liveness goal. Once no
+  // prover is left, the climb continues those runs to look for a livelock. This rule changes the
+  // schedule in `model-tests/searches/bounds/designs.long.test.ts`.
   if (!mayRunBeside) return !isProving && searches.some(({ outcome }) => outcome?.bound);
-  // If the result will rest on a limit that Faultline has chosen, the climb starts at once: the check can't end
-  // without it.
-  // This rule changes the schedule in `model-tests/searches/zones/combined.long.test.ts`.
+  // If the result will rest on a limit that Faultline has chosen, the climb starts at once: the
+  // check can't end without it. This rule changes the schedule in
+  // `model-tests/searches/zones/combined.long.test.ts`.
   if (hasChosenLimit(ledger)) return true;
   const mayBeInfinite = readsClock || ledger.knows('possible growth') || needsHelp(primary);
   const startWork = readsClock || isUrgent(ledger) ? urgentStart : start;
@@ -101,8 +106,8 @@ function isDue(ledger: CheckLedger): boolean {
 }
 
 /**
- * The climb for a variant. Undefined if the user has set a bound, and that bound has cut off no run that waits for a
- * liveness goal.
+ * The climb for a variant. Undefined if the user has set a bound, and that bound has cut off no run
+ * that waits for a liveness goal.
  */
 function climbOf({ model, options, ledger }: Variant): Climb | undefined {
   const { eventsMax, mutant, depthMax } = options;
@@ -116,8 +121,8 @@ function climbOf({ model, options, ledger }: Variant): Climb | undefined {
 }
 
 /**
- * Whether the climb has yet to finish its random runs, or to continue a run that a bound has cut off before its
- * liveness goal.
+ * Whether the climb has yet to finish its random runs, or to continue a run that a bound has cut
+ * off before its liveness goal.
  */
 function hasWorkLeft(search: ScheduledSearch): boolean {
   const { ledger } = search.variant;
@@ -128,22 +133,23 @@ function hasWorkLeft(search: ScheduledSearch): boolean {
 }
 
 /**
- * The weight of the climb's share while no verdict waits for it. It is usually low, because in a finite model all the
- * climb's work is wasted.
+ * The weight of the climb's share while no verdict waits for it. It is usually low, because in a
+ * finite model all the climb's work is wasted.
  */
 function weightInBackground(search: ScheduledSearch): number {
   const { ledger } = search.variant;
   const trend = search.fact('trend');
-  // While a value is high and rising, the climb gets much of the work: it will soon know whether the model is infinite,
-  // which would end the other searches.
-  // This rule changes the schedule of `check model-tests/designs/growing/election.ts`.
+  // While a value is high and rising, the climb gets much of the work: it will soon know whether
+  // the model is infinite, which would end the other searches. This rule changes the schedule of
+  // `check model-tests/designs/growing/election.ts`.
   if (trend?.isRising === true)
     return search.knows('likely growth') ? shares.full.weight : weights.rising;
   // If the climb has done its planned runs, or no value rises, it gets almost no work.
   if (trend?.isFinal === true || (trend?.isFlat === true && !ledger.knows('possible growth')))
     return weights.idle;
-  // If other searches wait to hear whether the model is infinite, the climb gets a full share for its first runs.
-  // This rule changes the schedule of `check model-tests/designs/growing/election.ts`.
+  // If other searches wait to hear whether the model is infinite, the climb gets a full share for
+  // its first runs. This rule changes the schedule of
+  // `check model-tests/designs/growing/election.ts`.
   if (search.work < workLimits.climb.firstLook && isUrgent(ledger)) return shares.full.weight;
   return shares.background.weight;
 }
@@ -154,8 +160,8 @@ function isNeedless(ledger: CheckLedger): boolean {
 }
 
 /**
- * Whether a check that has found a violation only waits for the plain search to count its states, and the climb has yet
- * to tell whether that search can end.
+ * Whether a check that has found a violation only waits for the plain search to count its states,
+ * and the climb has yet to tell whether that search can end.
  */
 function waitsForCounts(ledger: CheckLedger): boolean {
   const { first, wantsPlainResult, timing } = ledger.primary;
@@ -165,9 +171,9 @@ function waitsForCounts(ledger: CheckLedger): boolean {
 }
 
 /**
- * Whether the climb should start early, because the zone search waits to hear whether a value keeps growing. That is so
- * if a value has begun to rise, the protocol has no constraint, and the model reads the clock, or is large and the
- * caller doesn't need the plain search's result.
+ * Whether the climb should start early, because the zone search waits to hear whether a value keeps
+ * growing. That is so if a value has begun to rise, the protocol has no constraint, and the model
+ * reads the clock, or is large and the caller doesn't need the plain search's result.
  */
 function isUrgent(ledger: CheckLedger): boolean {
   const { wantsPlainResult, first } = ledger.primary;
@@ -176,26 +182,30 @@ function isUrgent(ledger: CheckLedger): boolean {
 }
 
 /**
- * Whether the climb should hand over its counterexamples now. It holds them back while a prover may soon find a shorter
- * one.
+ * Whether the climb should hand over its counterexamples now. It holds them back while a prover may
+ * soon find a shorter one.
  */
 function wantsFindings(ledger: CheckLedger): boolean {
-  // With the user's `depthMax`, the climb reports no counterexample, because that run may be longer than the user
-  // allows.
+  // With the user's `depthMax`, the climb reports no counterexample, because that run may be longer
+  // than the user allows.
   if (ledger.options.depthMax !== undefined) return false;
-  // If a violation is known and the check only waits for the number of states, another counterexample adds nothing.
-  // This rule changes the schedule in `model-tests/searches/turns/every-caller.slow.test.ts`.
+  // If a violation is known and the check only waits for the number of states, another
+  // counterexample adds nothing. This rule changes the schedule in
+  // `model-tests/searches/turns/every-caller.slow.test.ts`.
   if (waitsForCounts(ledger)) return false;
   const isProving = ledger.searches.some(isAwaitedProver);
   return !isProving || wantsAnyCounterexample(ledger) || hasChosenLimit(ledger);
 }
 
-/** Whether the best result to expect ends at budgets, a bound on runs or a horizon that Faultline has chosen. */
+/**
+ * Whether the best result to expect ends at budgets, a bound on runs or a horizon that Faultline
+ * has chosen.
+ */
 function hasChosenLimit(ledger: CheckLedger): boolean {
   const { eventsMax, depthMax, mutant } = ledger.options;
   const aged = ledger.last('aging');
-  // This check chooses no budgets or bound of its own if the user has set a bound, if the model is a mutant, or if an
-  // outer check has already chosen the budgets.
+  // This check chooses no budgets or bound of its own if the user has set a bound, if the model is
+  // a mutant, or if an outer check has already chosen the budgets.
   if ((eventsMax ?? depthMax ?? mutant ?? ledger.settings.hasChosenBudgets) !== undefined)
     return false;
   if (ledger.isCoveredInBudgets) return true;
@@ -206,7 +216,10 @@ function hasChosenLimit(ledger: CheckLedger): boolean {
   return hasAgingFailed || hasBound || needsBound(variant);
 }
 
-/** The results of the liveness properties for which a bound has cut off runs before they reached the goal. */
+/**
+ * The results of the liveness properties for which a bound has cut off runs before they reached the
+ * goal.
+ */
 function cutOffWaitsIn({ searches }: CheckLedger): readonly PropertyResult[] {
   return searches
     .flatMap(({ outcome }) => outcome?.properties ?? [])

@@ -1,4 +1,7 @@
-/** The policy of the covering search, which proves safety for any number of copies of each message. See ADR 30. */
+/**
+ * The policy of the covering search, which proves safety for any number of copies of each message.
+ * See ADR 30.
+ */
 import { isCoverable } from '../../../engine/system/unbounded-messages.ts';
 import { CoveringSearches, whyNotCovering } from '../../../searches/covering/adapter.ts';
 import { resultsFrom } from '../../ledger.ts';
@@ -6,9 +9,10 @@ import { hasUnboundedCopies } from '../estimates.ts';
 import { hasMessages, helperPolicy } from '../provers.ts';
 
 /**
- * The covering search joins a plain search that needs help, in a model with messages. It refuses at its start if
- * messages can hold others up, as in a `fifo` network. `helperPolicy` in `provers.ts` adds the conditions that all
- * helpers share: for example, no prover of all states starts if a process's data keeps growing.
+ * The covering search joins a plain search that needs help, in a model with messages. It refuses at
+ * its start if messages can hold others up, as in a `fifo` network. `helperPolicy` in `provers.ts`
+ * adds the conditions that all helpers share: for example, no prover of all states starts if a
+ * process's data keeps growing.
  */
 export const coveringPolicy = helperPolicy({
   name: 'covering',
@@ -17,8 +21,8 @@ export const coveringPolicy = helperPolicy({
   decides: isCoverable,
   allowsAging: true,
   isDue: hasMessages,
-  // If another search has reached `statesMax` and no loop adds messages, the covering search gives up: it would have
-  // just as many states.
+  // If another search has reached `statesMax` and no loop adds messages, the covering search gives
+  // up: it would have just as many states.
   isFutile: (search) =>
     search.variant.limit === 'statesMax' &&
     !hasUnboundedCopies(search.variant) &&

@@ -1,7 +1,8 @@
 /**
- * The policy of further grids. A grid is the set of moments at which steps can happen. If ticks may miss a run, and
- * zones can't prove that there is none, the plain search runs again with shorter ticks and with longer times, in turn,
- * while that is cheap. Each such grid either shows a counterexample or widens the scope of a pass.
+ * The policy of further grids. A grid is the set of moments at which steps can happen. If ticks may
+ * miss a run, and zones can't prove that there is none, the plain search runs again with shorter
+ * ticks and with longer times, in turn, while that is cheap. Each such grid either shows a
+ * counterexample or widens the scope of a pass.
  */
 import { withShorterTick } from '../../../engine/system/time/tick-length.ts';
 import { countsSteps } from '../../../engine/verdict/obsolete-reduction.ts';
@@ -23,8 +24,8 @@ import { workLimits } from '../work-limits.ts';
 import { plainPolicy } from './plain.ts';
 
 /**
- * For each direction in which a grid can improve, the function that makes the model of the next grid. The direction
- * with the least work so far goes first, and this order breaks a tie.
+ * For each direction in which a grid can improve, the function that makes the model of the next
+ * grid. The direction with the least work so far goes first, and this order breaks a tie.
  */
 const nextModels = {
   'longer grid': withLongerHorizon,
@@ -35,31 +36,33 @@ const nextModels = {
 const directions = Object.keys(nextModels) as GridDirection[];
 
 /**
- * In the lab, for each mutant, and in a test with a short timeout, further grids only get this fraction of their usual
- * work. Grids with a longer horizon are exempt.
+ * In the lab, for each mutant, and in a test with a short timeout, further grids only get this
+ * fraction of their usual work. Grids with a longer horizon are exempt.
  */
 const briefFraction = 0.2;
 /**
- * If a step is known to give another result half a tick later, the first grid with a shorter tick gets extra work: this
- * many times the work of the search in whole ticks.
+ * If a step is known to give another result half a tick later, the first grid with a shorter tick
+ * gets extra work: this many times the work of the search in whole ticks.
  */
 const hintedFactor = 8;
 
 /**
- * Further grids are searched one at a time, once all other provers have ended. Each gets the share of a plain search,
- * but ends as soon as the verdicts are known, because no caller needs its number of states.
+ * Further grids are searched one at a time, once all other provers have ended. Each gets the share
+ * of a plain search, but ends as soon as the verdicts are known, because no caller needs its number
+ * of states.
  */
 export const gridsPolicy: SearchPolicy = {
   ...plainPolicy,
   dueOn: (ledger) => {
     const last = ledger.last(...directions);
-    // If the search of the last grid has failed and a new variant replaces it, start that variant now. That happens,
-    // for example, if aging has treated stored times as equal that the code can tell apart.
-    // This rule changes the schedule in `model-tests/searches/zones/combined.long.test.ts`.
+    // If the search of the last grid has failed and a new variant replaces it, start that variant
+    // now. That happens, for example, if aging has treated stored times as equal that the code can
+    // tell apart. This rule changes the schedule in
+    // `model-tests/searches/zones/combined.long.test.ts`.
     if (last !== undefined && last.first === undefined) return [last];
     if (ledger.searches.some(mayProve) || ledger.isFinal || ledger.oddDelay) return [];
-    // If the properties hold within chosen budgets, no grid starts here: each check with budgets has tried its own
-    // grids.
+    // If the properties hold within chosen budgets, no grid starts here: each check with budgets
+    // has tried its own grids.
     if (ledger.isCoveredInBudgets) return [];
     // If all properties hold in scopes that cover every moment, a further grid would add nothing.
     if (ledger.coveredScopes?.every(({ grid }) => grid === undefined)) return [];
@@ -71,13 +74,14 @@ export const gridsPolicy: SearchPolicy = {
 };
 
 /**
- * The next grid to search, if any. Of the directions that can still improve the result, such as a shorter tick or a
- * longer horizon, it takes the one that has had the least work.
+ * The next grid to search, if any. Of the directions that can still improve the result, such as a
+ * shorter tick or a longer horizon, it takes the one that has had the least work.
  */
 function nextGrid(ledger: CheckLedger): Variant | undefined {
   const names = ledger.unproved;
-  // Only a grid with a shorter tick checks a property that was violated in whole ticks. The other grids keep the
-  // declared tick, so they would only find that violation again, even if a finer grid has dismissed it.
+  // Only a grid with a shorter tick checks a property that was violated in whole ticks. The other
+  // grids keep the declared tick, so they would only find that violation again, even if a finer
+  // grid has dismissed it.
   const suspected = ofKind(ledger.entries, 'suspicion').filter(({ violation }) => violation);
   const unsuspected = names.filter((name) => !suspected.some(({ property }) => property === name));
   const due = directions
@@ -85,8 +89,9 @@ function nextGrid(ledger: CheckLedger): Variant | undefined {
     .sort((one, other) => costOf(ledger, one) - costOf(ledger, other));
   for (const direction of due) {
     const asked = direction === 'finer grid' ? names : unsuspected;
-    // Skip a grid if properties are unproved, but none of them is left for this grid to check. If all properties are
-    // decided, the grid still runs, because a chart may have an error at a moment that wasn't tried.
+    // Skip a grid if properties are unproved, but none of them is left for this grid to check. If
+    // all properties are decided, the grid still runs, because a chart may have an error at a
+    // moment that wasn't tried.
     const isNeedless = asked.length === 0 && names.length > 0;
     const model = isNeedless ? undefined : nextModels[direction](ledger, asked);
     if (model !== undefined) return furtherVariant(ledger, direction, model);
@@ -95,8 +100,8 @@ function nextGrid(ledger: CheckLedger): Variant | undefined {
 }
 
 /**
- * The work of all grids of a direction, or of the grid `only`. It includes an estimate for the search for cycles, which
- * runs on all states at the end.
+ * The work of all grids of a direction, or of the grid `only`. It includes an estimate for the
+ * search for cycles, which runs on all states at the end.
  */
 function costOf({ searches }: CheckLedger, direction: GridDirection, only?: Variant): number {
   return searches
@@ -121,15 +126,15 @@ function hasWorkLeft(grid: Variant): boolean {
   const hinting = ledger.variants.find(({ tellsHalfTicks }) => tellsHalfTicks);
   if (hinting === undefined || grid !== ledger.gridsOf('finer grid')[0])
     return costOf(ledger, direction) < workMaxOf(ledger, direction);
-  // A grid with a shorter tick has at least twice the states. So if the search in whole ticks was long, that grid can't
-  // finish, and gets no extra work.
+  // A grid with a shorter tick has at least twice the states. So if the search in whole ticks was
+  // long, that grid can't finish, and gets no extra work.
   const extraWork = 2 * hinting.work > hintedMax ? 0 : hintedFactor * hinting.work;
   return grid.work < Math.min(hintedMax, hintedMin + extraWork);
 }
 
 /**
- * Whether another grid of a direction may start: the last one is decided, and the direction has enough work left for a
- * grid that takes twice as long.
+ * Whether another grid of a direction may start: the last one is decided, and the direction has
+ * enough work left for a grid that takes twice as long.
  */
 function hasRoomForNext(ledger: CheckLedger, direction: GridDirection): boolean {
   const last = ledger.gridsOf(direction).at(-1);
@@ -138,7 +143,10 @@ function hasRoomForNext(ledger: CheckLedger, direction: GridDirection): boolean 
   return cost < workMaxOf(ledger, direction) && last.isDecided;
 }
 
-/** The model with the next shorter tick, and with the properties for which the moments between ticks matter. */
+/**
+ * The model with the next shorter tick, and with the properties for which the moments between ticks
+ * matter.
+ */
 function withFinerTick(ledger: CheckLedger, names: readonly string[]): Model | undefined {
   const { primary } = ledger;
   const aged = ledger.last('aging');
@@ -154,7 +162,8 @@ function withFinerTick(ledger: CheckLedger, names: readonly string[]): Model | u
   const isNeeded = names.length === 0 ? missesMoments(model, []) : asked.length > 0;
   const finer = isNeeded ? withShorterTick(model) : undefined;
   if (finer === undefined) return undefined;
-  // A duration that the longer tick has kept exact may lie among the merged times of the shorter one.
+  // A duration that the longer tick has kept exact may lie among the merged times of the shorter
+  // one.
   const thresholdsMs = [...(ledger.fact('comparisons')?.durationsMs ?? [])];
   const ages = finer.clocks?.ages;
   return {
@@ -173,8 +182,8 @@ function readsTicks({ model, knownSteps }: SearchOutcome): boolean {
 }
 
 /**
- * The model for the next longer grid, which has twice the last horizon. Undefined if more time wouldn't help, or the
- * horizon would be too long.
+ * The model for the next longer grid, which has twice the last horizon. Undefined if more time
+ * wouldn't help, or the horizon would be too long.
  */
 function withLongerHorizon(ledger: CheckLedger, names: readonly string[]): Model | undefined {
   const { primary } = ledger;
@@ -187,8 +196,8 @@ function withLongerHorizon(ledger: CheckLedger, names: readonly string[]): Model
 }
 
 /**
- * The model in which aging keeps stored times exact twice as far into the past as before. Such a search reaches far
- * beyond any horizon, because the current date is no part of its states.
+ * The model in which aging keeps stored times exact twice as far into the past as before. Such a
+ * search reaches far beyond any horizon, because the current date is no part of its states.
  */
 function withOlderAges(ledger: CheckLedger, names: readonly string[]): Model | undefined {
   const last = ledger.gridsOf('older grid').at(-1) ?? ledger.last('aging');
@@ -204,10 +213,11 @@ function withOlderAges(ledger: CheckLedger, names: readonly string[]): Model | u
 
 /** Whether later times could change the result of a variant that has come to its end. */
 function needsMoreTime(ledger: CheckLedger, variant: Variant | undefined): boolean {
-  // More time only helps a decided variant whose runs weren't cut short. A bound on events or on the depth would keep
-  // the runs from reaching any later time.
+  // More time only helps a decided variant whose runs weren't cut short. A bound on events or on
+  // the depth would keep the runs from reaching any later time.
   if (variant?.isDecided !== true || !variant.hasUncutRuns) return false;
-  // If a violation in whole ticks is still standing, more time doesn't help: only a shorter tick can dismiss it.
+  // If a violation in whole ticks is still standing, more time doesn't help: only a shorter tick
+  // can dismiss it.
   const suspected = undismissedViolationsIn(ledger.entries);
   const isViolated = suspected.some(({ property }) => endsSearch(ledger.model, property));
   return !isViolated || ledger.options.keepGoing === true;

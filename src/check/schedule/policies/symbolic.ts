@@ -1,4 +1,6 @@
-/** The policy of the symbolic search, which stores sets of states as decision diagrams. See ADR 22. */
+/**
+ * The policy of the symbolic search, which stores sets of states as decision diagrams. See ADR 22.
+ */
 import type { Model } from '../../../protocol/model.ts';
 import { isLiveness } from '../../../protocol/property.ts';
 import type { EarlyTrace } from '../../../searches/sliced-search.ts';
@@ -23,8 +25,9 @@ const asHelper = helperPolicy({
   proves: 'all states',
   decides: () => true,
   allowsAging: false,
-  // The symbolic search needs several processes, because decision diagrams gain from their independence. It decides
-  // nothing before it has all states, so it doesn't start with `statesMax` or with unbounded messages.
+  // The symbolic search needs several processes, because decision diagrams gain from their
+  // independence. It decides nothing before it has all states, so it doesn't start with `statesMax`
+  // or with unbounded messages.
   isDue: (variant) =>
     variant.model.processes.length > 1 &&
     variant.options.statesMax === undefined &&
@@ -33,8 +36,9 @@ const asHelper = helperPolicy({
   isFutile: ({ variant }) => hasUnboundedCopies(variant),
   start: (variant) => {
     const { model, options } = variant;
-    // The slices of the symbolic search must not depend on the clock, so its `isPauseDue` always returns false. The
-    // function is still passed, because its presence tells the search to end at once after an interruption.
+    // The slices of the symbolic search must not depend on the clock, so its `isPauseDue` always
+    // returns false. The function is still passed, because its presence tells the search to end at
+    // once after an interruption.
     const isPauseDue = options.isPauseDue && (() => false);
     const aided = withAids({ ...options, isPauseDue });
     return new SymbolicSearch(model, aided, { explicitStatesMax: 0 }, () => shortestIn(variant));
@@ -42,9 +46,9 @@ const asHelper = helperPolicy({
 });
 
 /**
- * The symbolic search joins a plain search that needs help. Once no verdict needs it, it may go on to count the states.
- * `helperPolicy` in `provers.ts` adds the conditions that all helpers share: for example, no prover of all states
- * starts if a process's data keeps growing.
+ * The symbolic search joins a plain search that needs help. Once no verdict needs it, it may go on
+ * to count the states. `helperPolicy` in `provers.ts` adds the conditions that all helpers share:
+ * for example, no prover of all states starts if a process's data keeps growing.
  */
 export const symbolicPolicy: SearchPolicy = {
   ...asHelper,
@@ -52,7 +56,10 @@ export const symbolicPolicy: SearchPolicy = {
   ends: (search) => asHelper.ends(search) && !isCountUseful(search),
 };
 
-/** The symbolic search in place of the plain search, as the option `symbolic` asks. No other search joins it. */
+/**
+ * The symbolic search in place of the plain search, as the option `symbolic` asks. No other search
+ * joins it.
+ */
 export const symbolicAlonePolicy: SearchPolicy = {
   ...plainPolicy,
   name: 'symbolic',
@@ -70,15 +77,18 @@ function hasBudgetedLiveness({ budgets, properties }: Model): boolean {
 }
 
 /**
- * Whether the symbolic search should go on to count the states, because the caller waits for the plain search. That
- * number shows whether the plain search can fit all states into memory.
+ * Whether the symbolic search should go on to count the states, because the caller waits for the
+ * plain search. That number shows whether the plain search can fit all states into memory.
  */
 function isCountUseful({ variant }: ScheduledSearch): boolean {
   const isPlainAwaited = variant.first!.state === 'running' && variant.wantsPlainResult;
   return isPlainAwaited && !hasUnboundedCopies(variant) && !exceedsCallersWork(variant);
 }
 
-/** The shortest traces that the searches of a variant have found. The symbolic search needn't look for these again. */
+/**
+ * The shortest traces that the searches of a variant have found. The symbolic search needn't look
+ * for these again.
+ */
 function shortestIn({ searches }: Variant): readonly EarlyTrace[] {
   return ofKind(entriesOfSearches(searches), 'run').flatMap(({ property, trace, isShortest }) =>
     trace && isShortest ? { name: property, trace, isShortest } : [],

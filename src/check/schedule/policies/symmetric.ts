@@ -1,6 +1,6 @@
 /**
- * The policy of the symmetric search: the reduced search, which also merges states that differ only by a permutation
- * of symmetric processes. See ADR 11.
+ * The policy of the symmetric search: the reduced search, which also merges states that differ only
+ * by a permutation of symmetric processes. See ADR 11.
  */
 import type { Model } from '../../../protocol/model.ts';
 import { isLiveness } from '../../../protocol/property.ts';
@@ -8,16 +8,17 @@ import { ExplicitSearch } from '../../../searches/plain/adapter.ts';
 import { helperPolicy, mayReduce, optionsWithInference } from '../provers.ts';
 
 /**
- * The symmetric search joins a plain search that needs help if a `symmetric` role has several processes. `helperPolicy`
- * in `provers.ts` adds the conditions that all helpers share: for example, no prover of all states starts if a
- * process's data keeps growing.
+ * The symmetric search joins a plain search that needs help if a `symmetric` role has several
+ * processes. `helperPolicy` in `provers.ts` adds the conditions that all helpers share: for
+ * example, no prover of all states starts if a process's data keeps growing.
  */
 export const symmetricPolicy = helperPolicy({
   name: 'symmetric',
   proves: 'all states',
   decides: (property) => !isLiveness(property),
   allowsAging: false,
-  // A state costs seven times as much as in the plain search, because the symmetric search sorts its processes.
+  // A state costs seven times as much as in the plain search, because the symmetric search sorts
+  // its processes.
   stateCost: 7,
   dropsObsolete: true,
   isDue: (variant) => mayReduce(variant) && hasSymmetry(variant.model),

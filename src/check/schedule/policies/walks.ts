@@ -1,4 +1,7 @@
-/** The policy of random walks. They prove nothing, but many bugs in the order of events lie just beyond a low bound. */
+/**
+ * The policy of random walks. They prove nothing, but many bugs in the order of events lie just
+ * beyond a low bound.
+ */
 import { showsWitness } from '../../../protocol/property-scopes.ts';
 import { WalkSearch } from '../../../searches/walks/adapter.ts';
 import type { CheckLedger } from '../check-ledger.ts';
@@ -12,16 +15,20 @@ import type { Variant } from '../variant.ts';
 import { workLimits } from '../work-limits.ts';
 
 /**
- * The weight of the walks' share of the work while no prover is likely to finish, so that a bug is the only result to
- * hope for.
+ * The weight of the walks' share of the work while no prover is likely to finish, so that a bug is
+ * the only result to hope for.
  */
 const weightWithoutHope = 0.25;
 /**
- * If limits have ended all provers, random walks go on until their work is the variant's work divided by this number.
+ * If limits have ended all provers, random walks go on until their work is the variant's work
+ * divided by this number.
  */
 const lastResortParts = 10;
 
-/** Walks join a plain search that needs help, once the check has taken some time or no proof is expected. */
+/**
+ * Walks join a plain search that needs help, once the check has taken some time or no proof is
+ * expected.
+ */
 export const walksPolicy: SearchPolicy = {
   name: 'walks',
   proves: 'nothing',
@@ -34,8 +41,8 @@ export const walksPolicy: SearchPolicy = {
     ),
   start: (variant) => {
     const { ledger } = variant;
-    // Until the check has run for long, walks skip the `reachable` properties, because other searches find shorter
-    // witnesses.
+    // Until the check has run for long, walks skip the `reachable` properties, because other
+    // searches find shorter witnesses.
     const isWalked = (name: string) =>
       ledger.work() >= workLimits.long || !showsWitness(ledger.model.properties[name]!.kind);
     const open = () => variant.open.filter(isWalked);
@@ -44,8 +51,9 @@ export const walksPolicy: SearchPolicy = {
   share: ({ variant, status }) => {
     // While the walks are shortening a counterexample, they get a full share.
     if (status.hasFinding === true) return shares.full;
-    // If the result will rest on budgets or a bound, the check waits until the walks have looked beyond that limit.
-    // This rule changes the schedule of `check model-tests/designs/growing/election.ts`.
+    // If the result will rest on budgets or a bound, the check waits until the walks have looked
+    // beyond that limit. This rule changes the schedule of
+    // `check model-tests/designs/growing/election.ts`.
     if (endsAtBound(variant))
       return (status.ownWork ?? 0) < workBeyondBound(variant.ledger) ? shares.full : shares.paused;
     // If no prover is left, only the walks can still find a bug, so the check waits for them.
@@ -62,7 +70,10 @@ export const walksPolicy: SearchPolicy = {
   },
 };
 
-/** Whether every prover of a variant has ended without a decision, usually at one of the caller's limits. */
+/**
+ * Whether every prover of a variant has ended without a decision, usually at one of the caller's
+ * limits.
+ */
 function areLastResort(variant: Variant): boolean {
   return !variant.searches.some(mayProve);
 }

@@ -1,7 +1,7 @@
 /**
- * The policy of the zone search, which stores ranges of times and counters. Only zones can prove a model at every
- * millisecond and for all ids, so they get nearly all the work as soon as a model has clocks, counters or delays of
- * many ticks. See ADR 36.
+ * The policy of the zone search, which stores ranges of times and counters. Only zones can prove a
+ * model at every millisecond and for all ids, so they get nearly all the work as soon as a model
+ * has clocks, counters or delays of many ticks. See ADR 36.
  */
 import { scriptsOfFunctions } from '../../../engine/functions/function-internals.ts';
 import { hasLeftConstraint, timeAfter } from '../../../engine/system/time/horizon.ts';
@@ -19,8 +19,8 @@ import { mayProve, shares, type ScheduledSearch, type SearchPolicy } from '../se
 import { workLimits } from '../work-limits.ts';
 
 /**
- * The zone search gets nearly all the work for some seconds. If it hasn't finished by then, it goes on in the
- * background.
+ * The zone search gets nearly all the work for some seconds. If it hasn't finished by then, it goes
+ * on in the background.
  */
 export const zonesPolicy: SearchPolicy = {
   name: 'zones',
@@ -51,16 +51,21 @@ export const zonesPolicy: SearchPolicy = {
   ends: (search) => {
     const { ledger } = search.variant;
     if (isNeedless(ledger)) return true;
-    // The user's horizon keeps the check short, so zones don't go on in the background just to look for a livelock.
+    // The user's horizon keeps the check short, so zones don't go on in the background just to look
+    // for a livelock.
     if (ledger.model.time.horizon !== undefined && search.work >= leadWorkOf(search))
       return undismissedViolationsIn(ledger.entries).length === 0;
-    // Zones end if a search in ticks has visited all states, and no run between two ticks could change a verdict.
+    // Zones end if a search in ticks has visited all states, and no run between two ticks could
+    // change a verdict.
     return ledger.hasAllStates && !canAddMoments(ledger);
   },
   evict: (_, sliced) => ({ outcome: sliced.giveUp!(), state: 'abandoned' }),
 };
 
-/** With the user's horizon, zones get the model for all time, and only the properties that the horizon leaves in doubt. */
+/**
+ * With the user's horizon, zones get the model for all time, and only the properties that the
+ * horizon leaves in doubt.
+ */
 function modelForZones({ model, entries }: CheckLedger): Model {
   const { horizon, ...time } = model.time;
   if (horizon === undefined) return model;
@@ -68,8 +73,9 @@ function modelForZones({ model, entries }: CheckLedger): Model {
 }
 
 /**
- * The properties that are violated at the user's horizon, or whose goal gets out of reach before it. A loop that stores
- * the time never repeats a state in ticks, so only zones can tell it from a wait that the horizon has cut off.
+ * The properties that are violated at the user's horizon, or whose goal gets out of reach before
+ * it. A loop that stores the time never repeats a state in ticks, so only zones can tell it from a
+ * wait that the horizon has cut off.
  */
 function doubtfulAtHorizon(entries: Ledger): readonly string[] {
   const outOfReach = ofKind(entries, 'no run').filter(({ notes }) => notes?.cutOff?.trace);
@@ -77,8 +83,8 @@ function doubtfulAtHorizon(entries: Ledger): readonly string[] {
 }
 
 /**
- * Whether the zone search should start again. Zones prove nothing while a user's bound, such as a constraint, may cut
- * off runs, but the searches in ticks have since shown that it cuts off none.
+ * Whether the zone search should start again. Zones prove nothing while a user's bound, such as a
+ * constraint, may cut off runs, but the searches in ticks have since shown that it cuts off none.
  */
 function mayStartAgain(last: ScheduledSearch): boolean {
   const wasHeldBack = last.fact('no proof by zones')?.isBoundTheCause === true;
@@ -104,26 +110,30 @@ function isDueWithoutClocks(ledger: CheckLedger): boolean {
   const { primary, reached } = ledger;
   const hasCounter = ledger.fact('likely growth')?.growth.isOfMessages === false;
   if (hasResultInTicks(ledger)) {
-    // If the search in whole ticks has a result but may have missed a run between two ticks, zones start to look for
-    // one.
-    // This rule changes the schedule of `check etcd-kv --size drifting --json`.
+    // If the search in whole ticks has a result but may have missed a run between two ticks, zones
+    // start to look for one. This rule changes the schedule of
+    // `check etcd-kv --size drifting --json`.
     if (canAddMoments(ledger)) return true;
     const wasHeldBack = ledger.model.protocol.constraint !== undefined && !ledger.hasAllStates;
-    // With a user's constraint, zones wait for the result in ticks. If the constraint has cut off no run, they now
-    // start for a model with a counter or a long delay, because they may turn `holds in bounds` into a proof.
+    // With a user's constraint, zones wait for the result in ticks. If the constraint has cut off
+    // no run, they now start for a model with a counter or a long delay, because they may turn
+    // `holds in bounds` into a proof.
     return wasHeldBack && (hasCounter || reached.hasLongWait);
   }
   if (!primary.hasOpen(isZoneProperty)) return false;
-  // If a low `statesMax` has ended the plain search before zones could join it, they still start for a very long delay.
+  // If a low `statesMax` has ended the plain search before zones could join it, they still start
+  // for a very long delay.
   if (!primary.searches.some(mayProve))
     return primary.first?.limit === 'statesMax' && primary.allowsHelpers && reached.waitsLong;
-  // If a counter will probably turn out to keep growing, zones start without waiting for the climb to confirm that.
-  // This rule changes the schedule of `check model-tests/designs/growing/election.ts`.
+  // If a counter will probably turn out to keep growing, zones start without waiting for the climb
+  // to confirm that. This rule changes the schedule of
+  // `check model-tests/designs/growing/election.ts`.
   if (hasCounter && primary.allowsHelpers && ledger.options.mutant === undefined) return true;
   // If a delay of a hundred ticks or more multiplies the states, zones start at once.
   // This rule changes the schedule of `check specs/examples/durations/rpcx-dead-lease.js`.
   if (primary.allowsHelpers && reached.waitsLong) return true;
-  // With a delay of 20 to 99 ticks, zones only start once the plain search is slow, which that delay may have caused.
+  // With a delay of 20 to 99 ticks, zones only start once the plain search is slow, which that
+  // delay may have caused.
   return reached.hasLongWait && needsHelp(primary) && !favorsPlain(primary);
 }
 
@@ -133,8 +143,8 @@ function hasResultInTicks(ledger: CheckLedger): boolean {
 }
 
 /**
- * Whether the zone search has nothing left to do: the verdicts are final, and it can't even shorten a counterexample by
- * turning many ticks into one step.
+ * Whether the zone search has nothing left to do: the verdicts are final, and it can't even shorten
+ * a counterexample by turning many ticks into one step.
  */
 function isNeedless(ledger: CheckLedger): boolean {
   const { violations } = ledger;
@@ -151,37 +161,39 @@ function leadWorkOf(search: ScheduledSearch): number {
   const { primary } = ledger;
   const { withoutProof, promising, longWaits, usual } = workLimits.zones;
   const canProve = !search.knows('no proof by zones');
-  // If zones can't give a proof and all states in ticks are visited, zones only look briefly for a run between the
-  // ticks.
-  // This rule changes the schedule of `check redlock --size full --json --search auto`.
+  // If zones can't give a proof and all states in ticks are visited, zones only look briefly for a
+  // run between the ticks. This rule changes the schedule of
+  // `check redlock --size full --json --search auto`.
   if (!canProve && ledger.hasAllStates) return withoutProof;
-  // If zones are about to end, follow a hint at a violation, or are the only search that can run, they get the most
-  // work.
-  // This rule changes the schedule of `check model-tests/designs/thresholds/credit-window.js`.
+  // If zones are about to end, follow a hint at a violation, or are the only search that can run,
+  // they get the most work. This rule changes the schedule of
+  // `check model-tests/designs/thresholds/credit-window.js`.
   if (search.status.isPromising === true || ledger.oddDelay !== undefined) return promising;
   // If a very long delay leaves a search in ticks little hope, zones get more work than usual.
   // This rule changes the schedule of `check specs/examples/durations/rpcx-dead-lease.js`.
   if (canProve && ledger.reached.waitsLong) return longWaits;
   const mayBeFinite =
     primary.timing === 'declared' && !primary.isOver && !ledger.knows('likely growth');
-  // If the model seems finite and has no very long delay, a search in ticks is faster, so zones stay in the background.
-  // This rule changes the schedule of `check specs/examples/durations/rpcx-dead-lease.js --fixed`.
+  // If the model seems finite and has no very long delay, a search in ticks is faster, so zones
+  // stay in the background. This rule changes the schedule of
+  // `check specs/examples/durations/rpcx-dead-lease.js --fixed`.
   if (mayBeFinite && ledger.settings.prefersZones !== true) return 0;
   return usual;
 }
 
 /**
- * Whether a user's bound may cut off runs. Zones would look beyond that bound, so they prove nothing until the searches
- * in ticks have ended without meeting it. With the setting `prefersZones`, no bound counts.
+ * Whether a user's bound may cut off runs. Zones would look beyond that bound, so they prove
+ * nothing until the searches in ticks have ended without meeting it. With the setting
+ * `prefersZones`, no bound counts.
  */
 function hasUsersBound(ledger: CheckLedger): boolean {
   const { model, options, settings, primary } = ledger;
   const limitsLength = (options.eventsMax ?? options.depthMax) !== undefined;
   if (settings.prefersZones === true || !(model.protocol.constraint ?? limitsLength)) return false;
   const { searches, outcomes, hasUncutRuns } = ledger.last('aging') ?? primary;
-  // The user's bound may cut off runs as long as a search in ticks hasn't ended. It certainly does if some state has
-  // violated the constraint.
-  // This rule changes the schedule in `model-tests/honest-verdicts/scope.long.test.ts`.
+  // The user's bound may cut off runs as long as a search in ticks hasn't ended. It certainly does
+  // if some state has violated the constraint. This rule changes the schedule in
+  // `model-tests/honest-verdicts/scope.long.test.ts`.
   if (searches.some(mayProve) || outcomes.some((one) => one.constrainedStates > 0)) return true;
   if (outcomes.length === 0 && hasLeftConstraint(primary.model)) return true;
   return limitsLength && !hasUncutRuns;

@@ -1,6 +1,7 @@
 /**
- * Lets a guarded command write its own files, such as pages and traces. If Node refuses a synchronous call of `node:fs`
- * inside `onCommandFiles`, the parent process makes that call. Each call and each reply is one line of Base64.
+ * Lets a guarded command write its own files, such as pages and traces. If Node refuses a
+ * synchronous call of `node:fs` inside `onCommandFiles`, the parent process makes that call. Each
+ * call and each reply is one line of Base64.
  */
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
@@ -60,7 +61,10 @@ export function forwardCommandFiles(): void {
   syncBuiltinESMExports();
 }
 
-/** Whether a call of `node:fs` is running. Node's functions call each other, and only the outermost call is forwarded. */
+/**
+ * Whether a call of `node:fs` is running. Node's functions call each other, and only the outermost
+ * call is forwarded.
+ */
 let isInCall = false;
 
 function callOrForward(original: FileFunction, [name, given]: FileCall): unknown {

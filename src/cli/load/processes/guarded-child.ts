@@ -1,4 +1,5 @@
-// The first import of a process that `startModule` starts. Its parent learns what the guard has blocked.
+// The first import of a process that `startModule` starts. Its parent learns what the guard has
+// blocked.
 import { writeSync } from 'node:fs';
 import { setInterval } from 'node:timers';
 import { Worker } from 'node:worker_threads';

@@ -1,6 +1,7 @@
 /*
- * The thread that ties a child process to its parent, even while the child is in an endless loop. It reports the child's memory.
- * Once the parent is gone, also after `kill -9`, the report fails. The thread then removes the private folder, and kills its process.
+ * The thread that ties a child process to its parent, even while the child is in an endless loop.
+ * It reports the child's memory. Once the parent is gone, also after `kill -9`, the report fails.
+ * The thread then removes the private folder, and kills its process.
  */
 import { rmSync, writeSync } from 'node:fs';
 import { workerData } from 'node:worker_threads';

@@ -11,7 +11,8 @@ const systemFlags = [
  * The options of `node` for a guarded process.
  *
  * @param privateFolder - The only folder in which the user's code may write.
- * @param guardsOnlyFiles - Whether it may use the network and native code until {@link dropSystemPermissions}.
+ * @param guardsOnlyFiles - Whether it may use the network and native code until
+ *   {@link dropSystemPermissions}.
  */
 export function permissionFlags(
   privateFolder: string | undefined,
@@ -32,20 +33,29 @@ export function permissionFlags(
   ];
 }
 
-/** The folder in which Node keeps compiled modules for all its versions. Undefined if it can't be written. */
+/**
+ * The folder in which Node keeps compiled modules for all its versions. Undefined if it can't be
+ * written.
+ */
 export function compileCacheFolder(): string | undefined {
   enableCompileCache();
   const ofThisVersion = getCompileCacheDir();
   return ofThisVersion && resolve(ofThisVersion, '..');
 }
 
-/** Gives up the right to write to Node's cache. Node has opened that cache at the start, and goes on using it. */
+/**
+ * Gives up the right to write to Node's cache. Node has opened that cache at the start, and goes on
+ * using it.
+ */
 export function dropCachePermission(): void {
   const cache = compileCacheFolder();
   if (cache !== undefined) process.permission.drop('fs.write', cache);
 }
 
-/** Gives up for good the rights to start processes and threads, to use the network, and to run native code. */
+/**
+ * Gives up for good the rights to start processes and threads, to use the network, and to run
+ * native code.
+ */
 export function dropSystemPermissions(): void {
   for (const scope of ['child', 'worker', 'net', 'addon', 'ffi', 'wasi'])
     process.permission.drop(scope);

@@ -1,8 +1,9 @@
 /**
- * Spreads the jobs of a command over the cores. This process runs jobs, too, so a short command starts no worker.
+ * Spreads the jobs of a command over the cores. This process runs jobs, too, so a short command
+ * starts no worker.
  *
- * A job that fails in a worker, or whose worker dies, runs again in this process. So errors need not be sent between processes,
- * and are the same as with one worker.
+ * A job that fails in a worker, or whose worker dies, runs again in this process. So errors need
+ * not be sent between processes, and are the same as with one worker.
  */
 import { channel } from 'node:diagnostics_channel';
 import { setImmediate } from 'node:timers/promises';
@@ -10,7 +11,10 @@ import type { Job, JobPool, Stop } from '../../../base/jobs.ts';
 
 /** Another process that takes one task at a time. */
 export interface PoolWorker<Task> {
-  /** Runs a task. Resolves to what the worker has sent back, or to undefined if the task has failed. Never rejects. */
+  /**
+   * Runs a task. Resolves to what the worker has sent back, or to undefined if the task has failed.
+   * Never rejects.
+   */
   run(task: Task): Promise<{ readonly sent: unknown } | undefined>;
   /** Asks the worker to give up its task. */
   cancel(): void;
@@ -37,7 +41,9 @@ export interface PoolOptions<Task> {
   readonly onTick?: () => void;
 }
 
-/** What the benchmarks and the tests learn about a job, on the diagnostics channel `faultline:job`. */
+/**
+ * What the benchmarks and the tests learn about a job, on the diagnostics channel `faultline:job`.
+ */
 export interface FinishedJob {
   readonly name: string;
   readonly ms: number;
@@ -48,7 +54,10 @@ export interface FinishedJob {
 
 const finishedJobs = channel('faultline:job');
 
-/** How long a command runs before it starts workers. Starting one takes half a second of CPU time, which a shorter command wouldn't win back. */
+/**
+ * How long a command runs before it starts workers. Starting one takes half a second of CPU time,
+ * which a shorter command wouldn't win back.
+ */
 const aloneMs = 600;
 const tickMs = 50;
 /** The memory that a worker needs before its search has any states. */
@@ -157,7 +166,10 @@ export class Pool<Task> implements JobPool<Task> {
     this.#dispatch();
   }
 
-  /** Ends the smallest worker if all processes together are too large. Its job waits, and fewer run from now on. */
+  /**
+   * Ends the smallest worker if all processes together are too large. Its job waits, and fewer run
+   * from now on.
+   */
   #freeMemory(): void {
     const { residentMax = Infinity } = this.#options;
     const isAlone = this.#lanes.length === 1 && this.#runningCount() === 1 && !this.#own;

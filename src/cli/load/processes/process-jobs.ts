@@ -20,7 +20,10 @@ export interface ProcessLimits {
   readonly onProgress?: (lines: readonly string[]) => void;
 }
 
-/** Starts a process for each job as soon as there is room. A process that is killed for lack of memory runs again later. */
+/**
+ * Starts a process for each job as soon as there is room. A process that is killed for lack of
+ * memory runs again later.
+ */
 export function runProcesses<Result>(
   jobs: readonly { readonly name: string; readonly task: ProcessTask<Result> }[],
   {
@@ -41,7 +44,10 @@ export function runProcesses<Result>(
   return results;
 }
 
-/** A worker that starts a process for each task. The task itself reacts to Ctrl-C, and reports a process that has died. */
+/**
+ * A worker that starts a process for each task. The task itself reacts to Ctrl-C, and reports a
+ * process that has died.
+ */
 function processRunner(): PoolWorker<ProcessTask<unknown>> {
   const killing = new AbortController();
   let bytes = 0;

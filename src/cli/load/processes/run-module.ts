@@ -15,13 +15,19 @@ export interface ProcessOutput extends ModuleEnd {
 export interface ProcessOptions extends Pick<ModuleRequest, 'timeout' | 'input'> {
   /** Gets the bytes of its memory, several times a second. */
   readonly onMemory?: ((bytes: number) => void) | undefined;
-  /** Asks the process for its results so far. The caller then handles Ctrl-C, which otherwise ends the command at once. */
+  /**
+   * Asks the process for its results so far. The caller then handles Ctrl-C, which otherwise ends
+   * the command at once.
+   */
   readonly signal?: AbortSignal | undefined;
   /** Kills the process. */
   readonly kill?: AbortSignal;
 }
 
-/** An interrupted process is killed after this time. It needs less than a second, unless it is stuck or the machine is busy. */
+/**
+ * An interrupted process is killed after this time. It needs less than a second, unless it is stuck
+ * or the machine is busy.
+ */
 const reportingMaxMs = 2000;
 
 /** Runs a module, and collects its output. */
@@ -44,7 +50,8 @@ export async function runModule(
   setMaxListeners(0, signal ?? process);
   const interrupt = () => endAtOnce(exitCodes.interrupted);
   if (signal === undefined) for (const name of endingSignals) process.on(name, interrupt);
-  // A terminal sends Ctrl-C to the child, too, and a second signal would end it without results. So it gets a message.
+  // A terminal sends Ctrl-C to the child, too, and a second signal would end it without results. So
+  // it gets a message.
   const askToEnd = () => {
     child.send('interrupt');
     setTimeout(child.kill, reportingMaxMs).unref();
@@ -59,14 +66,15 @@ export async function runModule(
 }
 
 /**
- * Why a command runs in a guarded process: it loads the files of a `project`, or a single file whose `factory` it may call.
- * In a `second run`, it has met such a function only after it had run the top level of the file.
+ * Why a command runs in a guarded process: it loads the files of a `project`, or a single file
+ * whose `factory` it may call. In a `second run`, it has met such a function only after it had run
+ * the top level of the file.
  */
 export type GuardReason = 'project' | 'factory' | 'second run';
 
 /**
- * Runs a command line in a guarded process, which uses this one's terminal. This process then only starts processes and
- * writes files for it.
+ * Runs a command line in a guarded process, which uses this one's terminal. This process then only
+ * starts processes and writes files for it.
  */
 export async function runGuardedCommand(
   argv: readonly string[],
@@ -99,7 +107,8 @@ export async function runGuardedCommand(
   for (const name of endingSignals) process.on(name, interrupt);
   const { code, error } = await ending.promise;
   if (error !== undefined) throw error;
-  // If Node itself fails, as for an error in a module of `NODE_OPTIONS`, its exit code 1 would mean "violated".
+  // If Node itself fails, as for an error in a module of `NODE_OPTIONS`, its exit code 1 would mean
+  // "violated".
   if (code !== null && hasStarted) return code as ExitCode;
   return killing === undefined ? exitCodes.refused : exitCodes.interrupted;
 }

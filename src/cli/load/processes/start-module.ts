@@ -1,7 +1,9 @@
 /**
- * Starts modules of Faultline in guarded processes, which end with this one. Such a module imports `guarded-child.ts` first.
+ * Starts modules of Faultline in guarded processes, which end with this one. Such a module imports
+ * `guarded-child.ts` first.
  *
- * A guarded process may not start another one, so it asks its parent, which relays the messages in both directions.
+ * A guarded process may not start another one, so it asks its parent, which relays the messages in
+ * both directions.
  */
 import { fork, type ChildProcess, type ForkOptions } from 'node:child_process';
 import { rmSync } from 'node:fs';
@@ -19,7 +21,10 @@ import { compileCacheFolder, permissionFlags } from './permissions.ts';
 export interface ModuleRequest extends Pick<ForkOptions, 'timeout' | 'serialization'> {
   readonly module: AddressedModule;
   readonly argv: readonly string[];
-  /** The standard input of the process. Use it for lists: a command line of Windows has at most 32,767 characters. */
+  /**
+   * The standard input of the process. Use it for lists: a command line of Windows has at most
+   * 32,767 characters.
+   */
   readonly input?: string | undefined;
   /** A `command` takes over the terminal, and may write the command's files. */
   readonly output: 'collected' | 'ignored' | 'command';

@@ -18,7 +18,10 @@ export interface WrittenMachine {
   readonly idLine: number;
   /** The variable that holds its configuration, if that isn't written into the call. */
   readonly config: string | undefined;
-  /** Its parts in this text, by kind and name: `state form.editing`, `transition form.on.send[1]`, `guard isPaid`. */
+  /**
+   * Its parts in this text, by kind and name: `state form.editing`, `transition form.on.send[1]`,
+   * `guard isPaid`.
+   */
   readonly parts: ReadonlyMap<string, WrittenPart>;
   readonly notes: AuthorNotes;
   /** Its states with their comments. */
@@ -35,10 +38,11 @@ export interface WrittenPart {
 }
 
 /**
- * Finds the machines that a source text makes. The lab and the generated pages both read charts with this function.
+ * Finds the machines that a source text makes. The lab and the generated pages both read charts
+ * with this function.
  *
- * It follows variables, spreads, casts, constant keys, and calls of functions in the same text. Parts from other files are
- * left out.
+ * It follows variables, spreads, casts, constant keys, and calls of functions in the same text.
+ * Parts from other files are left out.
  */
 export function writtenMachines(source: string, hasJsx: boolean): readonly WrittenMachine[] {
   const file = new SourceFile(source, hasJsx);
@@ -89,7 +93,9 @@ class SourceFile {
   readonly calls: SyntaxNode[] = [];
   readonly #source: string;
   readonly #definitions: Definition[] = [];
-  /** For each function that was followed, by its position: whether any of these calls has arguments. */
+  /**
+   * For each function that was followed, by its position: whether any of these calls has arguments.
+   */
   readonly #hasArguments = new Map<number, boolean>();
 
   constructor(source: string, hasJsx: boolean) {
@@ -184,7 +190,9 @@ class SourceFile {
     });
   }
 
-  /** Numbers the transitions that are tried in order. The comment of their key belongs to the first. */
+  /**
+   * Numbers the transitions that are tried in order. The comment of their key belongs to the first.
+   */
   #transitions(prefix: string, [key, value, property]: Member) {
     const all = this.#items(value);
     // After a spread from another file, the numbers are unknown.
@@ -257,7 +265,10 @@ class SourceFile {
     return this.#members(object).find(([own]) => own === key)?.[1];
   }
 
-  /** The members of an object, with what is spread into it. Of two with the same key, the later one counts. */
+  /**
+   * The members of an object, with what is spread into it. Of two with the same key, the later one
+   * counts.
+   */
   #members(node: SyntaxNode | undefined, around: readonly number[] = []): readonly Member[] {
     const object = this.#resolved(node);
     if (object?.name !== 'ObjectExpression' || around.includes(object.from)) return [];
@@ -273,7 +284,10 @@ class SourceFile {
     return [...new Map(members.map((member) => [member[0], member])).values()];
   }
 
-  /** The items of a list, or else the value itself. Undefined stands for a spread that can't be followed. */
+  /**
+   * The items of a list, or else the value itself. Undefined stands for a spread that can't be
+   * followed.
+   */
   #items(node: SyntaxNode, around: readonly number[] = []): readonly (SyntaxNode | undefined)[] {
     // The rest parameter of a function that is called without arguments is empty.
     const { scope, isRest = false } = this.#definition(node) ?? {};
@@ -326,7 +340,8 @@ class SourceFile {
       case 'CallExpression': {
         if (/\b(?:setup|createStateConfig)$/.test(this.#callee(node))) return argumentsOf(node)[0];
         const called = first?.name === 'VariableName' ? this.#definition(first)?.value : undefined;
-        // A function from elsewhere, such as `Object.freeze`, most likely keeps the parts of the object that it gets.
+        // A function from elsewhere, such as `Object.freeze`, most likely keeps the parts of the
+        // object that it gets.
         if (called === undefined || !isFunction(called))
           return argumentsOf(node).find(({ name }) => name === 'ObjectExpression');
         const had = this.#hasArguments.get(called.from) ?? false;
@@ -419,7 +434,9 @@ function joinLines(expression: string): string {
     .replaceAll(/,\n(?=\})|\n/g, ' ');
 }
 
-/** The maximum number of references to follow, because variables may refer to each other in a cycle. */
+/**
+ * The maximum number of references to follow, because variables may refer to each other in a cycle.
+ */
 const depthMax = 50;
 
 /** A machine that is written under one of these keys is not named after it. */

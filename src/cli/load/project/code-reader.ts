@@ -5,7 +5,10 @@ import { findWrittenPlace } from '../import-file.ts';
 import { madeOf } from '../spec-exports.ts';
 import { writtenBody } from './chart-reader.ts';
 
-/** Caches the machine that each factory returns. A factory is called only once, because its machine may spawn another of its kind. */
+/**
+ * Caches the machine that each factory returns. A factory is called only once, because its machine
+ * may spawn another of its kind.
+ */
 const machinesMade = new Map<unknown, unknown>();
 
 /** Reads the functions of the files that this process has imported. */

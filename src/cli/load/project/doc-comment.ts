@@ -15,7 +15,10 @@ export function docCommentBefore(source: string, position: number): string | und
   return text === '' ? undefined : text;
 }
 
-/** The ordinary comments in the lines directly above a node, as one text. Notes for tools and for programmers are left out. */
+/**
+ * The ordinary comments in the lines directly above a node, as one text. Notes for tools and for
+ * programmers are left out.
+ */
 export function commentAbove(source: string, node: SyntaxNode): string | undefined {
   const lines: string[] = [];
   let below = node;

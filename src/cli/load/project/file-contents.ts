@@ -12,7 +12,10 @@ export interface FileContents {
 
 /** A machine of a project. */
 export interface FoundMachine extends MachineDescription {
-  /** How the file provides the machine. An `inner` machine has no name by which a command could ask for it. */
+  /**
+   * How the file provides the machine. An `inner` machine has no name by which a command could ask
+   * for it.
+   */
   readonly access: 'exported' | 'made' | 'hidden' | 'inner' | 'imported';
   /** The name of its export or variable, and all names under which it is exported. */
   readonly name: string;
@@ -27,7 +30,10 @@ export interface FoundMachine extends MachineDescription {
 
 /** A protocol of a project. */
 export interface FoundProtocol {
-  /** A key that is the same in all files that export this protocol, and differs for another protocol with the same id. */
+  /**
+   * A key that is the same in all files that export this protocol, and differs for another protocol
+   * with the same id.
+   */
   readonly key: string;
   readonly id: string;
   readonly title: string;

@@ -4,7 +4,10 @@ import { runProcesses, type ProcessLimits } from '../processes/process-jobs.ts';
 import { requireXStateOf } from '../xstate-version.ts';
 import type { FileContents, FoundMachine } from './file-contents.ts';
 
-/** Finds the machines and protocols of some files. Each is loaded in a process of its own, so none can stop another. */
+/**
+ * Finds the machines and protocols of some files. Each is loaded in a process of its own, so none
+ * can stop another.
+ */
 export async function readFiles(
   paths: readonly string[],
   onProgress: (path: string) => void = () => undefined,
@@ -45,7 +48,10 @@ export const interruptedText = 'interrupted before it had a result.';
 /** The time limit for reading a file. A file that takes longer is probably in an endless loop. */
 const readingMaxMs = 180_000;
 
-/** A machine, and the argument with which a command finds it. Undefined if it has no name in any file. */
+/**
+ * A machine, and the argument with which a command finds it. Undefined if it has no name in any
+ * file.
+ */
 export interface ProjectMachine extends FoundMachine {
   readonly spec: string | undefined;
 }

@@ -13,7 +13,8 @@ export interface TypesQuery {
 }
 
 /**
- * Reads the types of some machines with the TypeScript compiler of their project, in a process of its own.
+ * Reads the types of some machines with the TypeScript compiler of their project, in a process of
+ * its own.
  *
  * Cost: 2 CPU seconds, and more for each further tsconfig.json and for files that import much.
  */

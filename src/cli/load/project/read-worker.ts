@@ -1,4 +1,5 @@
-// The process that loads one file of a project, and tells its parent what is in it. A file can end its process, or never finish loading.
+// The process that loads one file of a project, and tells its parent what is in it. A file can end
+// its process, or never finish loading.
 import '../processes/guarded-child.ts';
 import { readFileSync } from 'node:fs';
 import { basename, extname, relative, resolve } from 'node:path';
@@ -46,9 +47,15 @@ interface Place {
   readonly line: number;
 }
 
-/** Each machine that has been made, by its configuration, with the user's lines that were running, the innermost first. */
+/**
+ * Each machine that has been made, by its configuration, with the user's lines that were running,
+ * the innermost first.
+ */
 const made = new Map<object, { readonly machine: Machine; readonly stack: readonly Place[] }>();
-/** The configurations of the machines that were made while the file was loaded, and so with real arguments. */
+/**
+ * The configurations of the machines that were made while the file was loaded, and so with real
+ * arguments.
+ */
 const madeByFiles = new Set<object>();
 /** The configurations of the machines that a function has returned. */
 const returned = new Set<object>();
@@ -119,7 +126,8 @@ function candidatesIn(offered: readonly OfferedMachine[], exports: Exports): rea
     line === undefined
       ? candidates.length === 0
       : candidates.every(({ machine }) => lineOf(machine) !== line);
-  // A machine that Faultline made with generated arguments is only used if the file didn't make one at the same line.
+  // A machine that Faultline made with generated arguments is only used if the file didn't make one
+  // at the same line.
   candidates.push(
     ...offered.filter(({ access, machine }) => access === 'made' && isMissing(lineOf(machine))),
   );
@@ -157,7 +165,8 @@ async function loaded(): Promise<{ readonly exports: Exports; readonly failure?:
 /** Whether a machine comes from a call of a function with generated arguments. */
 function isMadeUp(machine: Machine): boolean {
   if (madeByFiles.has(machine.config)) return false;
-  // If a function failed after making its machine, its generated arguments weren't recorded, so that machine counts as made up too.
+  // If a function failed after making its machine, its generated arguments weren't recorded, so
+  // that machine counts as made up too.
   return madeUpArguments(machine) !== undefined || !returned.has(machine.config);
 }
 
@@ -200,7 +209,9 @@ function described(
   }));
 }
 
-/** The comments on the states of a chart that was derived from a written one, as by `alterChart`. */
+/**
+ * The comments on the states of a chart that was derived from a written one, as by `alterChart`.
+ */
 function notesOfOriginal(machine: Machine): AuthorNotes {
   const files = new Set([...made.values()].flatMap(({ stack }) => stack[0]?.file ?? []));
   const written = [...files].flatMap((source) => writtenIn(source).map(({ states }) => states));
@@ -210,7 +221,9 @@ function notesOfOriginal(machine: Machine): AuthorNotes {
   return { comments: Object.fromEntries(comments), delays: new Map(), invoked: new Map() };
 }
 
-/** Whether a machine's id is real. An id that a function computes from generated arguments isn't. */
+/**
+ * Whether a machine's id is real. An id that a function computes from generated arguments isn't.
+ */
 function hasRealId(machine: Machine, written: WrittenMachine | undefined): boolean {
   if (machine.id === unnamed) return false;
   const isWritten = (written?.id ?? written?.config) !== undefined;

@@ -14,7 +14,10 @@ export type Compiler = typeof TypeScript;
 
 type Type = TypeScript.Type;
 
-/** How deep the objects in a value are followed, and how many fields one may have. Larger ones come from libraries. */
+/**
+ * How deep the objects in a value are followed, and how many fields one may have. Larger ones come
+ * from libraries.
+ */
 const valueLimits = { depth: 4, fields: 40 };
 
 /** A type without a name is cut off after this many characters. */
@@ -115,7 +118,10 @@ export class TypeReader {
     return isOpen ? undefined : type;
   }
 
-  /** The members of a union of events, by their `type`. One such as `{ type: 'on' | 'off' }` counts for both. */
+  /**
+   * The members of a union of events, by their `type`. One such as `{ type: 'on' | 'off' }` counts
+   * for both.
+   */
   #eventMembers(events: Type | undefined): ReadonlyMap<string, readonly Type[]> {
     const named = membersOf(events).flatMap((member) =>
       membersOf(this.#field(member, 'type')).flatMap((name) =>
@@ -150,7 +156,10 @@ export class TypeReader {
     return this.#text(type, this.#ts.TypeFormatFlags.InTypeAlias);
   }
 
-  /** The fields of an object type. Undefined if some may be missing, because a type that it extends can't be found. */
+  /**
+   * The fields of an object type. Undefined if some may be missing, because a type that it extends
+   * can't be found.
+   */
   #fields(type: Type): readonly DeclaredField[] | undefined {
     const checker = this.#checker;
     const indexes = checker.getIndexInfosOfType(type);
@@ -179,7 +188,10 @@ export class TypeReader {
       .some((base) => this.#isAny(base) || (base !== type && this.#lacksBase(base)));
   }
 
-  /** The type of a field as the author wrote it, unless a type argument or a mapped type has changed it. */
+  /**
+   * The type of a field as the author wrote it, unless a type argument or a mapped type has changed
+   * it.
+   */
   #fieldText(field: TypeScript.Symbol): string | undefined {
     const ts = this.#ts;
     const checker = this.#checker;
@@ -196,7 +208,8 @@ export class TypeReader {
       }
     }
     const text = this.#text(type);
-    // A first value such as `null` or `[]` doesn't say what comes later, and in JavaScript none does.
+    // A first value such as `null` or `[]` doesn't say what comes later, and in JavaScript none
+    // does.
     const isInferred = node !== undefined && ts.isObjectLiteralExpression(node.parent);
     const saysLittle =
       /(?:^|: )(?:null|undefined|never\[\]|any(?:\[\])?|\{\})(?:$|;| \})/.test(text) ||
@@ -298,7 +311,9 @@ export class TypeReader {
     return { kind: 'record', fields: Object.fromEntries(values) };
   }
 
-  /** Whether a type is one of plain objects: no list, function, class or built-in such as `Date`. */
+  /**
+   * Whether a type is one of plain objects: no list, function, class or built-in such as `Date`.
+   */
   #isRecord(type: Type): boolean {
     if (type.isIntersection()) return type.types.every((part) => this.#isRecord(part));
     const isBuiltIn = (node: TypeScript.Node) =>

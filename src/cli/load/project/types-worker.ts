@@ -11,12 +11,18 @@ import type { TypesQuery } from './read-types.ts';
 import { TypeReader, type Compiler } from './type-reader.ts';
 
 const xstatePackage = fileURLToPath(import.meta.resolve('xstate/package.json'));
-/** Before 5.4, TypeScript finds no types through a path to XState's folder, so the file with the declarations comes first. */
+/**
+ * Before 5.4, TypeScript finds no types through a path to XState's folder, so the file with the
+ * declarations comes first.
+ */
 const xstatePaths = ['dist/xstate.cjs.d.ts', '.'].map((path) =>
   resolve(dirname(xstatePackage), path),
 );
 const configs = new Map<string, TypeScript.ParsedCommandLine | undefined>();
-/** Caches parsed source files. The packages of a monorepo share their libraries, whose parsing takes most of the time. */
+/**
+ * Caches parsed source files. The packages of a monorepo share their libraries, whose parsing takes
+ * most of the time.
+ */
 const parsedFiles = new Map<string, TypeScript.SourceFile | undefined>();
 
 const queries = (await json(process.stdin)) as readonly TypesQuery[];
@@ -36,7 +42,10 @@ process.send!(
   () => endAtOnce(0),
 );
 
-/** The TypeScript compiler that is installed for a file, or else beside Faultline. If there is none, a result that says why. */
+/**
+ * The TypeScript compiler that is installed for a file, or else beside Faultline. If there is none,
+ * a result that says why.
+ */
 function findCompiler(file: string): Compiler | DeclaredTypes {
   const install = (name: string) => `run npm install --save-dev ${name}`;
   for (const from of [file, xstatePackage]) {
@@ -74,7 +83,10 @@ function answerAll(ts: Compiler, all: readonly TypesQuery[]): void {
   }
 }
 
-/** The nearest tsconfig.json or, as in the templates of Vite, the one with the file among those to which it refers. */
+/**
+ * The nearest tsconfig.json or, as in the templates of Vite, the one with the file among those to
+ * which it refers.
+ */
 function findConfig(ts: Compiler, file: string): TypeScript.ParsedCommandLine | undefined {
   const parse = (path: string) => {
     const host = { ...ts.sys, onUnRecoverableConfigFileDiagnostic: () => undefined };

@@ -22,7 +22,10 @@ import {
 import { pointer, valueAt } from './state.ts';
 import { i32, type bool, type usize } from './words.ts';
 
-/* The representatives of states under symmetry, see `CanonicalOrder`. See `kernel.ts` for the rules of these files. */
+/*
+ * The representatives of states under symmetry, see `CanonicalOrder`. See `kernel.ts` for the rules
+ * of these files.
+ */
 
 /**
  * Replaces the states in a buffer, from `first` on, by their representatives under symmetry. It

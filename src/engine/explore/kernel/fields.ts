@@ -1,8 +1,8 @@
 import type { usize } from './words.ts';
 
 /*
- * Where things are in the memory of a search, in bytes. A pointer is an address divided by 64, so that 31 bits are enough
- * for 128 GiB.
+ * Where things are in the memory of a search, in bytes. A pointer is an address divided by 64, so
+ * that 31 bits are enough for 128 GiB.
  */
 
 /* The tables of a system at fixed addresses, see `SlotTables`. */

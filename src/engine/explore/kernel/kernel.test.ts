@@ -55,7 +55,8 @@ describe('A kernel', () => {
 
   it('finds the same at addresses past 32 GiB', () => {
     const memory = new KernelMemory(undefined, []);
-    // Each block of memory has 4 GiB of addresses, however small it is. These arrays are never used.
+    // Each block of memory has 4 GiB of addresses, however small it is. These arrays are never
+    // used.
     while (memory.addressOf(memory.allocate(2 ** 18, false)) < 2 ** 35);
     expect(search(memory)).toEqual(search(new KernelMemory()));
   });

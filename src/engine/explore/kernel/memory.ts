@@ -104,10 +104,11 @@ interface Gap {
 }
 
 /**
- * The memory of a search: the tables of a system, the stored states and buffers. The functions of `kernel` work on it.
+ * The memory of a search: the tables of a system, the stored states and buffers. The functions of
+ * `kernel` work on it.
  *
- * Arrays never move, and other threads can read them. Past 4 GiB, which is all that WebAssembly can address, the search goes
- * on with the same code in JavaScript.
+ * Arrays never move, and other threads can read them. Past 4 GiB, which is all that WebAssembly can
+ * address, the search goes on with the same code in JavaScript.
  */
 export class KernelMemory {
   readonly #shared: GrowingMemory | undefined;
@@ -165,7 +166,10 @@ export class KernelMemory {
     return { memory: this.#shared!, start, end: start + array.byteLength };
   }
 
-  /** The functions of the kernel. Read this before each call: another system may have used them in the meantime. */
+  /**
+   * The functions of the kernel. Read this before each call: another system may have used them in
+   * the meantime.
+   */
   get kernel(): Kernel {
     if (this.#kernel === plainKernel) useBlocks(this.#blocks);
     return this.#kernel;

@@ -23,9 +23,15 @@ import { copy, hashOf, isSame, pointer, stateAt, stateIn } from './state.ts';
 import { resultAt } from './tests.ts';
 import { i32, type bool, type usize } from './words.ts';
 
-/* The hash table and the stored states, see `StateStore`. See `kernel.ts` for the rules of these files. */
+/*
+ * The hash table and the stored states, see `StateStore`. See `kernel.ts` for the rules of these
+ * files.
+ */
 
-/** A group of entries in the hash table fills one line of the processor's cache. A probe starts where the hash says. */
+/**
+ * A group of entries in the hash table fills one line of the processor's cache. A probe starts
+ * where the hash says.
+ */
 export const GROUP_MASK = 15;
 /**
  * The shift that leaves the top four bits of a hash. They select where a probe starts within its

@@ -1,8 +1,9 @@
 /**
- * What `kernel.ts` uses of AssemblyScript, in plain TypeScript. `npm run build` compiles the kernel without this module.
+ * What `kernel.ts` uses of AssemblyScript, in plain TypeScript. `npm run build` compiles the kernel
+ * without this module.
  *
- * An address is a number of bytes. Memory consists of blocks of up to 4 GiB: the first one holds the addresses below
- * 2^32, and so on. WebAssembly can use the first block only.
+ * An address is a number of bytes. Memory consists of blocks of up to 4 GiB: the first one holds
+ * the addresses below 2^32, and so on. WebAssembly can use the first block only.
  */
 
 /** A signed 32-bit integer. */

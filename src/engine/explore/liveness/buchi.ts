@@ -82,8 +82,8 @@ function levelAfter({ postponed }: Choice, level: number, promises: readonly big
 /**
  * A Büchi automaton, as plain data. It reads the states of a behavior one by one.
  *
- * It accepts a behavior if one of its runs visits accepting states infinitely often. Propositions are numbers
- * from 0 to 29, and a set of them is a bit mask.
+ * It accepts a behavior if one of its runs visits accepting states infinitely often. Propositions
+ * are numbers from 0 to 29, and a set of them is a bit mask.
  */
 export interface Buchi {
   readonly stateCount: number;
@@ -172,8 +172,8 @@ class Choices {
   }
 
   /**
-   * Removes `p` from a set that contains `always p`. Without this, a conjunction of ten `[] <> p` would lead
-   * to 1024 sets.
+   * Removes `p` from a set that contains `always p`. Without this, a conjunction of ten `[] <> p`
+   * would lead to 1024 sets.
    */
   #withoutImplied(formulas: bigint): bigint {
     let rest = formulas;
@@ -272,8 +272,8 @@ function tooLarge(): FaultlineError {
 }
 
 /**
- * A formula in negation normal form: only propositions are negated, and the only temporal operators are
- * `next`, `until` and `release`.
+ * A formula in negation normal form: only propositions are negated, and the only temporal operators
+ * are `next`, `until` and `release`.
  *
  * Formulas with the same key are equal.
  */
@@ -464,8 +464,8 @@ function isClosed(formula: NormalFormula, under: 'until' | 'release'): boolean {
 /**
  * Reduces an automaton without changing the accepted behaviors.
  *
- * It removes states that can't reach an accepting cycle, merges equivalent states, and removes edges that are
- * stricter than another edge to the same state.
+ * It removes states that can't reach an accepting cycle, merges equivalent states, and removes
+ * edges that are stricter than another edge to the same state.
  *
  * Cost: quadratic in the number of states.
  * Source: Etessami & Holzmann, "Optimizing Büchi Automata", CONCUR 2000.

@@ -16,13 +16,14 @@ export interface CutOffWaits {
 }
 
 /**
- * Finds out whether the bounds cut off behaviors that wait for a goal. A behavior waits while the automaton is in an
- * accepting state, and it reaches its goal when the automaton can't stay there.
+ * Finds out whether the bounds cut off behaviors that wait for a goal. A behavior waits while the
+ * automaton is in an accepting state, and it reaches its goal when the automaton can't stay there.
  *
  * @returns Undefined if no waiting behavior leaves the bounds.
  *
- * Cost: for each accepting state of the automaton, one expansion of the states that lack the goal, and 6 bytes per state.
- * If one of them leaves the bounds, also a search of the `Product` up to the first such state and the first trap.
+ * Cost: for each accepting state of the automaton, one expansion of the states that lack the goal,
+ * and 6 bytes per state. If one of them leaves the bounds, also a search of the `Product` up to the
+ * first such state and the first trap.
  */
 export function* findCutOffWaits(
   found: Explored,
@@ -170,7 +171,9 @@ function* markStates(
   return marks;
 }
 
-/** Passes the mark `reachesGoal` from states to their predecessors, which it keeps in linked lists. */
+/**
+ * Passes the mark `reachesGoal` from states to their predecessors, which it keeps in linked lists.
+ */
 class Predecessors {
   readonly #marks: Uint8Array;
   /** For each state, the index of its first link, or 0. */

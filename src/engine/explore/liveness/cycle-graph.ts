@@ -6,8 +6,8 @@ import { strongComponents } from './strong-components.ts';
 import type { Recurrence } from '../transition-system.ts';
 
 /**
- * The part of a state graph in which fair cycles can lie. Its states have their own numbers, and its transitions
- * are compressed sparse rows: see `Edges`.
+ * The part of a state graph in which fair cycles can lie. Its states have their own numbers, and
+ * its transitions are compressed sparse rows: see `Edges`.
  */
 export interface CycleGraph {
   /** The number of each state in the whole graph, ascending. */

@@ -170,7 +170,10 @@ function* pairGraph({ automaton, cycles, labels }: LassoQuestion): Pausable<Pair
   };
 }
 
-/** The states of an automaton that are on a cycle with an accepting one. Accepting runs finally stay in them. */
+/**
+ * The states of an automaton that are on a cycle with an accepting one. Accepting runs finally stay
+ * in them.
+ */
 export function acceptingCycles(automaton: Buchi) {
   const { edges, accepting } = automaton;
   // Quadratic in the number of states, which is small.

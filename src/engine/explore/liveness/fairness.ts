@@ -12,8 +12,8 @@ export interface FairClasses {
    */
   served(action: number): readonly number[];
   /**
-   * For each class, whether its fairness is strong (taken if enabled infinitely often) or weak (taken if always enabled
-   * from some point on).
+   * For each class, whether its fairness is strong (taken if enabled infinitely often) or weak
+   * (taken if always enabled from some point on).
    */
   readonly isStrong: readonly boolean[];
 }

@@ -1,6 +1,7 @@
 /**
- * The core of the liveness check: searches the graph of states for a lasso, which is a path and then a fair cycle that
- * violate a property. A Büchi automaton accepts exactly the violating behaviors.
+ * The core of the liveness check: searches the graph of states for a lasso, which is a path and
+ * then a fair cycle that violate a property. A Büchi automaton accepts exactly the violating
+ * behaviors.
  */
 import { FaultlineError } from '../../../base/errors.ts';
 import { besides, finish, type Bytes, type Pausable } from '../pausable.ts';
@@ -16,14 +17,15 @@ export type Lasso = Rolled<number, number>;
 /**
  * Finds a fair behavior that the automaton accepts, with a short path to its cycle.
  *
- * A behavior is infinite, or it stays forever in a state without enabled fair actions. Most properties hold, and most
- * states are on no cycle. So this looks first for states and cycles in which a behavior could end, and then for a path
- * to one of them.
+ * A behavior is infinite, or it stays forever in a state without enabled fair actions. Most
+ * properties hold, and most states are on no cycle. So this looks first for states and cycles in
+ * which a behavior could end, and then for a path to one of them.
  *
  * @returns Undefined if there is none.
  *
  * Cost: see `fairComponents`, and `Product` if there is such a state or cycle.
- * Source: Vardi & Wolper, "An automata-theoretic approach to automatic program verification", LICS 1986.
+ * Source: Vardi & Wolper, "An automata-theoretic approach to automatic program verification",
+ * LICS 1986.
  */
 export function* findLasso(question: LassoQuestion): Pausable<Lasso | undefined, Bytes> {
   const product = new Product(question);
@@ -74,8 +76,8 @@ export function* findLasso(question: LassoQuestion): Pausable<Lasso | undefined,
 type StopTest = (state: number, place: number) => boolean;
 
 /**
- * A cache for `stopTest`: for each automaton, the results by label and by state of the automaton. Each random walk asks
- * for them again.
+ * A cache for `stopTest`: for each automaton, the results by label and by state of the automaton.
+ * Each random walk asks for them again.
  */
 const knownStops = new WeakMap<Buchi['edges'], (boolean | undefined)[][]>();
 
@@ -150,8 +152,8 @@ const nothingFair: FairClasses = { of: () => [], served: () => [], isStrong: [] 
 const stepsMax = 500;
 
 /**
- * Removes unnecessary loops from a counterexample: paths from a state back to itself, as long as the rest is
- * still fair and accepted.
+ * Removes unnecessary loops from a counterexample: paths from a state back to itself, as long as
+ * the rest is still fair and accepted.
  *
  * Cost: up to n² attempts for n steps, each linear in n.
  */
@@ -381,12 +383,16 @@ export interface Rolled<State, Action> {
   /** The last state equals the first state of the cycle. */
   readonly states: readonly State[];
   readonly actions: readonly Action[];
-  /** The index in `states` at which the cycle starts. If it is the last one, the behavior stays there. */
+  /**
+   * The index in `states` at which the cycle starts. If it is the last one, the behavior stays
+   * there.
+   */
   readonly cycleStart: number;
 }
 
 /**
- * Moves the start of the cycle as early as possible, so that the path before it is as short as possible.
+ * Moves the start of the cycle as early as possible, so that the path before it is as short as
+ * possible.
  *
  * Cost: linear in the length.
  */
@@ -412,12 +418,13 @@ function modulo(number: number, length: number): number {
 }
 
 /**
- * Whether the labels alone show that the automaton accepts no behavior. The transitions then needn't be
- * searched.
+ * Whether the labels alone show that the automaton accepts no behavior. The transitions then
+ * needn't be searched.
  *
  * @param labels - For each state, the true propositions as a bit mask.
  *
- * Cost: one lookup for each label, and the number of states times edges of the automaton, which is small.
+ * Cost: one lookup for each label, and the number of states times edges of the automaton, which is
+ * small.
  */
 export function acceptsNone({ edges, initial, accepting }: Buchi, labels: Labels): boolean {
   const present = distinct(labels);
@@ -466,14 +473,14 @@ export interface Prefix {
 }
 
 /**
- * Finds a shortest path after which the automaton accepts every continuation. For example, the path already
- * violates `[] p`. It can end in an unexpanded state.
+ * Finds a shortest path after which the automaton accepts every continuation. For example, the path
+ * already violates `[] p`. It can end in an unexpanded state.
  *
  * @returns Undefined if there is none.
  *
  * Cost: see `Product`.
- * Source: Kupferman & Vardi, "Model checking of safety properties", Formal Methods in System Design 19(3),
- * 2001 (bad prefixes).
+ * Source: Kupferman & Vardi, "Model checking of safety properties", Formal Methods in System Design
+ * 19(3), 2001 (bad prefixes).
  */
 export function* findBadPrefix(question: LassoQuestion): Pausable<Prefix | undefined, Bytes> {
   const isSure = sureStates(question.automaton);
@@ -528,7 +535,8 @@ export function isBadPrefix(automaton: Buchi, labels: readonly number[]): boolea
 }
 
 /**
- * For each state of the automaton, whether a run can stay in it forever and is accepted, whatever it reads.
+ * For each state of the automaton, whether a run can stay in it forever and is accepted, whatever
+ * it reads.
  */
 export function sureStates({ accepting, edges }: Buchi): readonly boolean[] {
   return edges.map(

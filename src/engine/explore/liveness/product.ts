@@ -34,11 +34,11 @@ export const pairsPerPart = 16_384;
 const int32Max = 2 ** 31 - 1;
 
 /**
- * The product of a state graph and an automaton. A pair consists of a state and the state of the automaton
- * after reading the path to it. Pairs are numbered and found in breadth-first order.
+ * The product of a state graph and an automaton. A pair consists of a state and the state of the
+ * automaton after reading the path to it. Pairs are numbered and found in breadth-first order.
  *
- * Cost: 8 bytes per pair once a pair is searched. There are as many pairs as states of the graph times states of the
- * automaton.
+ * Cost: 8 bytes per pair once a pair is searched. There are as many pairs as states of the graph
+ * times states of the automaton.
  */
 export class Product {
   readonly question: LassoQuestion;
@@ -195,7 +195,9 @@ export class AutomatonMoves {
     this.#edges = edges;
   }
 
-  /** For each state of the automaton, the possible next states after it has read these propositions. */
+  /**
+   * For each state of the automaton, the possible next states after it has read these propositions.
+   */
   after(label: number): readonly (readonly number[])[] {
     return (this.#moves[label] ??= this.#edges.map((edges) => targetsAfter(edges, label)));
   }

@@ -1,6 +1,9 @@
 import type { Bytes, Pausable } from '../pausable.ts';
 
-/** A graph as compressed sparse rows: the edges of node `n` are `targets[offsets[n]]` to `targets[offsets[n + 1] - 1]`. */
+/**
+ * A graph as compressed sparse rows: the edges of node `n` are `targets[offsets[n]]` to
+ * `targets[offsets[n + 1] - 1]`.
+ */
 export interface Edges {
   readonly offsets: Int32Array;
   /** The target of each edge, or -1 for none. */

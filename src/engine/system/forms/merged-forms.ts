@@ -97,8 +97,8 @@ export class MergedForms {
   }
 
   /**
-   * Makes a few of the comparisons of steps while the search is still running, each time that its states have tripled. A
-   * search that has to be repeated then needn't finish first.
+   * Makes a few of the comparisons of steps while the search is still running, each time that its
+   * states have tripled. A search that has to be repeated then needn't finish first.
    */
   *compareEarly(stateCount: number): Pausable<void> {
     if (stateCount < this.#earlyAt) return;

@@ -23,9 +23,10 @@ export interface Comparison {
 /**
  * Decides which states and messages count as one.
  *
- * A search merges those with equal data. Otherwise, a record that collects four votes would count as 24 records, one for
- * each order of arrival. `MergedForms` checks afterwards that no chart distinguishes them. If one does, the search is
- * repeated, and the states of its role and the messages to it are merged no longer.
+ * A search merges those with equal data. Otherwise, a record that collects four votes would count
+ * as 24 records, one for each order of arrival. `MergedForms` checks afterwards that no chart
+ * distinguishes them. If one does, the search is repeated, and the states of its role and the
+ * messages to it are merged no longer.
  */
 export class Merging {
   /** Whether all representations of merged states are compared, however many there are. */

@@ -25,12 +25,13 @@ export interface OrderedProperty {
 /**
  * Runs a property again with the orders in which charts have written its data.
  *
- * All states with equal data share one result. That is right if the property gives the same result for every
- * combination of the orders that were found for the records, Sets and Maps that it lists. The combinations are enumerated
- * depth first, by replaying a prefix of choices, as in stateless model checking (Godefroid, "Model Checking for Programming
- * Languages using VeriSoft", 1997).
+ * All states with equal data share one result. That is right if the property gives the same result
+ * for every combination of the orders that were found for the records, Sets and Maps that it lists.
+ * The combinations are enumerated depth first, by replaying a prefix of choices, as in stateless
+ * model checking (Godefroid, "Model Checking for Programming Languages using VeriSoft", 1997).
  *
- * Cost: nothing if each listed value was found in one order. Otherwise one run for each combination, up to a limit.
+ * Cost: nothing if each listed value was found in one order. Otherwise one run for each
+ * combination, up to a limit.
  */
 export class OrderTrials {
   /** How many combinations of orders there are, and how many were tried. */

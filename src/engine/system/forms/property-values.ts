@@ -16,7 +16,8 @@ import { ShownConstants, type ConstantsAs } from './shown-constants.ts';
 /**
  * The order of keys in the records, and of entries in the Sets and Maps, that a property sees.
  *
- * Equal records are one object, so they have one order, although a chart may have written them differently.
+ * Equal records are one object, so they have one order, although a chart may have written them
+ * differently.
  */
 export type KeyOrder = SharedOrder | Reordering;
 type SharedOrder = 'written' | `${'keys' | 'entries'} ${'ascending' | 'descending'}`;
@@ -90,7 +91,10 @@ export class PropertyValues {
   readonly #objectsMax: number;
   /** Caches {@link #arranged}, keyed by the number of the value and the index of the sort order. */
   readonly #arrangedAs = new PairMap();
-  /** The texts by which the entries of Sets and Maps are sorted. Numbers would depend on the order of the search. */
+  /**
+   * The texts by which the entries of Sets and Maps are sorted. Numbers would depend on the order
+   * of the search.
+   */
   readonly #texts = new Map<number, string>();
 
   /**

@@ -12,7 +12,10 @@ export interface ReorderingOptions {
   readonly orderOf?: (value: object) => readonly number[] | undefined;
   /** The order to which `orderOf` applies. Default: the order in which the value was written. */
   readonly base?: 'entries ascending';
-  /** Whether equal values in different places are different objects, so that each can have its own order. */
+  /**
+   * Whether equal values in different places are different objects, so that each can have its own
+   * order.
+   */
   readonly isSeparate?: boolean;
   /**
    * Whether records are plain copies instead of proxies, for a property that notices proxies. The

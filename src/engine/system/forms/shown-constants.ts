@@ -19,8 +19,9 @@ export interface ConstantsAs {
 }
 
 /**
- * Marks the constants in the data that properties read, so that a property gets these very objects. A *constant* lives outside
- * the states, like `Mode.EXCLUSIVE` in a module: see `ValueNote.isConstant`.
+ * Marks the constants in the data that properties read, so that a property gets these very objects.
+ * A *constant* lives outside the states, like `Mode.EXCLUSIVE` in a module: see
+ * `ValueNote.isConstant`.
  */
 export class ShownConstants {
   /** Replaces each constant by a copy, so that all equal values are the same object. */

@@ -1,7 +1,8 @@
 /**
- * Tests whether aging is sound for the user's code, by repeating its calls with other times. Aging keeps recent ages
- * exact, and treats all long gaps between older times alike: these gaps are called open. A failed test makes the ages
- * more exact, or rules aging out. See `docs/how-it-works/11-aging.md`.
+ * Tests whether aging is sound for the user's code, by repeating its calls with other times. Aging
+ * keeps recent ages exact, and treats all long gaps between older times alike: these gaps are
+ * called open. A failed test makes the ages more exact, or rules aging out. See
+ * `docs/how-it-works/11-aging.md`.
  */
 import { FaultlineError } from '../../../base/errors.ts';
 import { startTime } from '../../../protocol/clock-time.ts';
@@ -115,8 +116,8 @@ const calendarMs = [
   ...multiples(7919, 4),
 ];
 /**
- * Further shifts for the first call of a kind that reads the clock. They reach each second of a minute and each minute
- * of an hour.
+ * Further shifts for the first call of a kind that reads the clock. They reach each second of a
+ * minute and each minute of an hour.
  */
 const secondsAndMinutesMs = multiples(minuteMs + 1000, 59);
 /** A result that still changes after this many ticks counts as one that changes forever. */
@@ -150,7 +151,10 @@ export class AgeTests {
    * several.
    */
   count = 0;
-  /** The longest time after which a call takes another branch. A search that ends earlier can't see that branch. */
+  /**
+   * The longest time after which a call takes another branch. A search that ends earlier can't see
+   * that branch.
+   */
   longest: Wait | undefined;
   readonly #model: Model;
   readonly #tick: number;
@@ -168,8 +172,8 @@ export class AgeTests {
   readonly #crossing = new Map<string, readonly number[]>();
   #isBetweenFound = false;
   /**
-   * Counts the calls, so that the later calls of a kind alternate between two dates: one unit later, and `laterMs`
-   * later.
+   * Counts the calls, so that the later calls of a kind alternate between two dates: one unit
+   * later, and `laterMs` later.
    */
   #turn = 0;
 
@@ -588,7 +592,10 @@ function partialMoves(sorted: readonly number[], gaps: readonly OpenGap[]): read
   ];
 }
 
-/** The least positive integer that passes a test, if all higher ones pass, too. Small results take few calls. */
+/**
+ * The least positive integer that passes a test, if all higher ones pass, too. Small results take
+ * few calls.
+ */
 function leastUpTo(max: number, passes: (count: number) => boolean): number {
   let low = 0;
   let high = max;

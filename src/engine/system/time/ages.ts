@@ -1,6 +1,6 @@
 /**
- * How precisely a model has to know its past. A search starts with the least precision, and starts again with more whenever
- * a step or property turns out to need it. See ADR 26.
+ * How precisely a model has to know its past. A search starts with the least precision, and starts
+ * again with more whenever a step or property turns out to need it. See ADR 26.
  */
 import { startTime } from '../../../protocol/clock-time.ts';
 import type { Ages, Model } from '../../../protocol/model.ts';

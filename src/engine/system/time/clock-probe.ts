@@ -38,7 +38,10 @@ export function withProbedHorizon(model: Model): Model {
   return probed;
 }
 
-/** Like {@link withProbedHorizon}, but the clocks advance forever. This suits a single run, however long it is. */
+/**
+ * Like {@link withProbedHorizon}, but the clocks advance forever. This suits a single run, however
+ * long it is.
+ */
 export function withProbedClocks(model: Model): Model {
   return hasClocks(model) || !hasClocks(withProbedHorizon(model))
     ? model
@@ -64,7 +67,10 @@ export function runTimingOf(model: Model): RunTiming {
   };
 }
 
-/** Like {@link withProbedClocks}, for a run with this timing. Ignores a tick that doesn't divide the model's tick. */
+/**
+ * Like {@link withProbedClocks}, for a run with this timing. Ignores a tick that doesn't divide the
+ * model's tick.
+ */
 export function withRunTiming(model: Model, { tick, readsClock }: RunTiming): Model {
   if (model.time.timeouts !== 'timed') return model;
   const clocked =

@@ -1,6 +1,6 @@
 /**
- * Finds out how long the processes of a model wait: for timers, for stored deadlines and in guards that read the clock.
- * A horizon, or a budget for a timer, only passes if it outlasts these waits.
+ * Finds out how long the processes of a model wait: for timers, for stored deadlines and in guards
+ * that read the clock. A horizon, or a budget for a timer, only passes if it outlasts these waits.
  */
 import { FaultlineError } from '../../../base/errors.ts';
 import { isRealDate, latestTimeIn } from '../../../protocol/clock-time.ts';
@@ -19,7 +19,10 @@ import { jsonData } from '../../../protocol/plain-data.ts';
 export type TimedModel = Pick<Model, 'time' | 'faults' | 'clocks'> &
   Partial<Pick<Model, 'processes'>>;
 
-/** Something that a process waits for: a timer, a time that it stores or sends, or a guard that reads the clock. */
+/**
+ * Something that a process waits for: a timer, a time that it stores or sends, or a guard that
+ * reads the clock.
+ */
 export interface Wait {
   /** A description of the wait, such as `the timer "renew" of client`. */
   readonly what: string;
@@ -59,15 +62,18 @@ export class ClockReads {
    * the start.
    */
   between: Wait | undefined;
-  /** A date of the real clock in a context, a message or a stimulus, as from `Date.now()` when the file is loaded. */
+  /**
+   * A date of the real clock in a context, a message or a stimulus, as from `Date.now()` when the
+   * file is loaded.
+   */
   realDate: Wait | undefined;
   readonly #declaration: ProcessDeclaration;
   readonly #model: TimedModel;
   readonly #timed = new Map<Trigger, Map<number, Trigger>>();
   readonly #untimed = new Map<Trigger, Trigger>();
   /**
-   * The earliest time at which each step was noted. At a later time, the step's waits are no longer, so it needn't be
-   * noted again.
+   * The earliest time at which each step was noted. At a later time, the step's waits are no
+   * longer, so it needn't be noted again.
    */
   readonly #notedAt = new WeakMap<LocalStep, number>();
 

@@ -1,4 +1,7 @@
-/** The part of a process's state that measures time: the ticks left on its timers, and how far its clock has drifted. */
+/**
+ * The part of a process's state that measures time: the ticks left on its timers, and how far its
+ * clock has drifted.
+ */
 import { FaultlineError } from '../../../base/errors.ts';
 import { capDelayFix } from '../../statechart/timers.ts';
 import { budgetOf, canFail, isCounted, limitOf, type Time } from '../../../protocol/faults.ts';
@@ -28,8 +31,8 @@ export interface Clock {
    */
   readonly remaining: readonly number[];
   /**
-   * For each running timer, how many others of the same delay are due at the same time and were started before it.
-   * Empty if there are none.
+   * For each running timer, how many others of the same delay are due at the same time and were
+   * started before it. Empty if there are none.
    */
   readonly turns: readonly number[];
   /** How far the clock's lowest possible offset is above the lower drift bound, in ticks. */
@@ -56,7 +59,10 @@ export interface ClockReading {
   readonly time: number;
   /** The ticks by which the clock is ahead of true time; negative when it is behind. */
   readonly offset: number;
-  /** Whether a step has depended on the clock at the horizon. Then the process might do something else later. */
+  /**
+   * Whether a step has depended on the clock at the horizon. Then the process might do something
+   * else later.
+   */
   readonly isWatched: boolean;
 }
 
@@ -100,8 +106,9 @@ export function allStartOffsets(model: Model): readonly (readonly number[])[] {
 }
 
 /**
- * For each process, the ticks of drift that its start takes from the fault budgets. A clock that starts two ticks off costs
- * as much as a clock that drifts that far later. Empty if no budget counts them.
+ * For each process, the ticks of drift that its start takes from the fault budgets. A clock that
+ * starts two ticks off costs as much as a clock that drifts that far later. Empty if no budget
+ * counts them.
  */
 export function startDrift(model: Model, offsets: readonly number[]): readonly number[] {
   return model.hasFreeOffsets === true || !isCounted(model, 'drift') ? [] : offsets.map(Math.abs);
@@ -196,7 +203,8 @@ export function aheadOf({ gained, lost, reading }: Clock): number {
 /**
  * The duration of a timer in ticks.
  *
- * @throws FaultlineError `FL213` when the delay is not a whole number of ticks, `FL212` when it is 2^53 ticks or more.
+ * @throws FaultlineError `FL213` when the delay is not a whole number of ticks, `FL212` when it is
+ *   2^53 ticks or more.
  */
 export function ticksOf({ id, delay }: Timer, { tick = 1 }: Time): number {
   const ticks = delay / tick;
@@ -223,8 +231,9 @@ export function isOddDelay(error: unknown): error is FaultlineError & { readonly
 }
 
 /**
- * Whether a running timer is the next to fire, given its index. Timers fire in the order in which they are due, and
- * those of the same delay in the order in which they were started. Always true when untimed.
+ * Whether a running timer is the next to fire, given its index. Timers fire in the order in which
+ * they are due, and those of the same delay in the order in which they were started. Always true
+ * when untimed.
  */
 export function isNext({ remaining, turns }: Clock, at: number): boolean {
   const left = remaining[at] ?? 0;
@@ -274,8 +283,8 @@ export function tickLater(
 }
 
 /**
- * Normalizes the remaining ticks. Among the timers that are due, only the order matters, so they get 0, -1, -2 …, with
- * 0 for the last one.
+ * Normalizes the remaining ticks. Among the timers that are due, only the order matters, so they
+ * get 0, -1, -2 …, with 0 for the last one.
  */
 function ranked(remaining: readonly number[]): readonly number[] {
   if (remaining.every((left) => left >= 0)) return remaining;

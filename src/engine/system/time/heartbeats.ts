@@ -101,7 +101,10 @@ function declaredTimeOf({ protocol, parameters, mutation = '' }: HeartbeatModel)
   return protocol.mutations[mutation]?.time ?? protocol.timeFor(parameters);
 }
 
-/** What a step does to the timers, if the request that it handles counts as a heartbeat: see `ServerTraits.renewedBy`. */
+/**
+ * What a step does to the timers, if the request that it handles counts as a heartbeat: see
+ * `ServerTraits.renewedBy`.
+ */
 export function withRenewal(
   { time }: Pick<Model, 'time'>,
   server: ProcessDeclaration,

@@ -1,8 +1,10 @@
 /**
- * The horizon: the number of ticks up to which a model that reads the clock is explored if its times don't age. See ADR 26.
+ * The horizon: the number of ticks up to which a model that reads the clock is explored if its
+ * times don't age. See ADR 26.
  *
- * Only a step can tell that a chart reads the clock, and how long it waits. So a model without a declared horizon starts
- * without clocks, a step throws {@link HorizonNeeded}, and the work starts again with the horizon that it asks for.
+ * Only a step can tell that a chart reads the clock, and how long it waits. So a model without a
+ * declared horizon starts without clocks, a step throws {@link HorizonNeeded}, and the work starts
+ * again with the horizon that it asks for.
  */
 import { FaultlineError } from '../../../base/errors.ts';
 import { startTime } from '../../../protocol/clock-time.ts';
@@ -84,7 +86,10 @@ export function fixHorizon({ time }: Model): void {
   growing.delete(time);
 }
 
-/** Runs some work on a model, and again with a default horizon whenever it turns out to need a longer one, up to `max` ticks. */
+/**
+ * Runs some work on a model, and again with a default horizon whenever it turns out to need a
+ * longer one, up to `max` ticks.
+ */
 export function withDefaultHorizon<Result>(
   model: Model,
   work: (model: Model) => Result,
@@ -119,7 +124,10 @@ export function timeAfter(ticks: number, { tick = 1 }: Time): number {
   return startTime + ticks * tick;
 }
 
-/** The states that a search expands: those within the budgets, the protocol's constraint and the horizon. Undefined for all. */
+/**
+ * The states that a search expands: those within the budgets, the protocol's constraint and the
+ * horizon. Undefined for all.
+ */
 export function constraintOf(model: Model): ((view: View) => boolean) | undefined {
   const isInside = withinHorizon(model);
   if (model.budgets === undefined) return isInside;

@@ -1,6 +1,6 @@
 /**
- * Finds out whether a long timer ever runs for long. If a reply always cancels it soon, its ticks don't multiply the
- * states, and the schedule needn't prefer zones.
+ * Finds out whether a long timer ever runs for long. If a reply always cancels it soon, its ticks
+ * don't multiply the states, and the schedule needn't prefer zones.
  */
 import { FaultlineError } from '../../../base/errors.ts';
 import { hasClocks, type Model } from '../../../protocol/model.ts';

@@ -1,6 +1,6 @@
 /**
- * Expresses a timed model in ticks of another length, so that a search or a replay can reach the moments between the
- * declared ticks.
+ * Expresses a timed model in ticks of another length, so that a search or a replay can reach the
+ * moments between the declared ticks.
  */
 import { isCounted } from '../../../protocol/faults.ts';
 import type { Model } from '../../../protocol/model.ts';
@@ -66,7 +66,10 @@ export function tickDivisor({ protocol, parameters, mutation = '', time }: Model
   return Number.isInteger(tick / time.tick) ? tick / time.tick : 1;
 }
 
-/** Whether the ticks of a model are shorter than half the declared tick. Readers then see durations instead of ticks. */
+/**
+ * Whether the ticks of a model are shorter than half the declared tick. Readers then see durations
+ * instead of ticks.
+ */
 export function hasFineTicks(model: Model): boolean {
   return tickDivisor(model) > 2;
 }

@@ -43,7 +43,10 @@ interface TimedProcess {
   with(local: number, change: Partial<ProcessCondition>): number;
 }
 
-/** The timers in the local states of one process: when they are due, which processes they await, and how ticks change them. */
+/**
+ * The timers in the local states of one process: when they are due, which processes they await, and
+ * how ticks change them.
+ */
 export class TimerTable {
   readonly #process: TimedProcess;
   readonly #model: TimedModel;
@@ -70,7 +73,10 @@ export class TimerTable {
     return !isRenewed && (from.clock.remaining[at] ?? 0) <= 0;
   }
 
-  /** For each running timer, whether it may fire later than it is due, and so doesn't hold up the others. */
+  /**
+   * For each running timer, whether it may fire later than it is due, and so doesn't hold up the
+   * others.
+   */
   #unorderedAt(local: number): readonly boolean[] {
     const { timers } = this.#process.local(local).state;
     return this.#failuresAt(local).map((isFailure, at) => isFailure || this.#hasLimit(timers[at]!));
@@ -129,7 +135,10 @@ export class TimerTable {
     }));
   }
 
-  /** The local state after the process has paused or resumed. It handles no heartbeats while it is paused. */
+  /**
+   * The local state after the process has paused or resumed. It handles no heartbeats while it is
+   * paused.
+   */
   pausing(local: number, paused: boolean): number {
     const { state, silence, clock: before } = this.#process.local(local);
     const clock = this.#withLimits({ state, silence, paused, clock: before }, (_, at) => ({
@@ -139,7 +148,10 @@ export class TimerTable {
     return this.#process.with(local, { paused, clock });
   }
 
-  /** Whether a step on a stimulus or a running timer is one of the role's `failures` in a local state. */
+  /**
+   * Whether a step on a stimulus or a running timer is one of the role's `failures` in a local
+   * state.
+   */
   isFailure(local: number, trigger: Trigger): boolean {
     const { failures } = this.#process.declaration;
     if (failures === undefined) return false;
@@ -244,7 +256,8 @@ export class TimerTable {
   }
 
   /**
-   * The local state `count` ticks later, or -1 if a timer is due earlier, or if the clock can't move like this.
+   * The local state `count` ticks later, or -1 if a timer is due earlier, or if the clock can't
+   * move like this.
    *
    * @param move - By how many ticks the clock moves with each tick.
    */

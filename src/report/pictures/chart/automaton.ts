@@ -1,6 +1,7 @@
 /**
- * The automaton of a role, as a textbook draws it: the states in which a process rests, and the whole steps between them,
- * labeled "received / sent". It comes from the steps of a search, so it has no transient states and no unused transitions.
+ * The automaton of a role, as a textbook draws it: the states in which a process rests, and the
+ * whole steps between them, labeled "received / sent". It comes from the steps of a search, so it
+ * has no transient states and no unused transitions.
  */
 import type { ExploredSteps, RoleStep } from '../../../check/coverage/explored-steps.ts';
 import {
@@ -29,10 +30,15 @@ export interface Automaton {
 /** The sentence that a caption gets if the automaton has an effect in parentheses. */
 export const parenthesesNote = 'An effect in parentheses occurs only in some of the steps.';
 
-/** With more states than this, compound states are drawn as one, so that the picture fits a slide. */
+/**
+ * With more states than this, compound states are drawn as one, so that the picture fits a slide.
+ */
 const statesMax = 6;
 
-/** The box from which the arrows of restarts lead. No state has this name, because a dot separates the keys of a path. */
+/**
+ * The box from which the arrows of restarts lead. No state has this name, because a dot separates
+ * the keys of a path.
+ */
 const down = '.down';
 
 /**
@@ -59,7 +65,8 @@ export function automatonOf(
     ...new Set([...starts.map(({ to }) => to), ...moves.flatMap(({ from, to }) => [from, to])]),
   ];
   const names = namesOf(paths, chart, role);
-  // The automaton is flat, so its paths have no dots. They keep their words, by which the layout recognizes failures.
+  // The automaton is flat, so its paths have no dots. They keep their words, by which the layout
+  // recognizes failures.
   const idOf = (path: string) => `${path.replaceAll('.', ' ')} ${paths.indexOf(path)}`;
   const states = paths.map((path): OutlineState => ({
     ...bareState,
@@ -88,7 +95,8 @@ export function automatonOf(
   );
   const arrows = arrowsOf(moves, chart)
     .map((arrow) => ({ ...arrow, source: idOf(arrow.source), targets: arrow.targets.map(idOf) }))
-    // The layout follows the first forward arrow of each state, so the arrows of the main path must come first.
+    // The layout follows the first forward arrow of each state, so the arrows of the main path must
+    // come first.
     .sort((one, other) => Number(!isOn(mainPath, one)) - Number(!isOn(mainPath, other)));
   const notes = [
     arrows.some(({ effects }) => effects.some((one) => /^(?:send )?\(/.test(one))) &&
@@ -101,7 +109,10 @@ export function automatonOf(
   };
 }
 
-/** The automata of all roles that take a step. Those with one or two states, such as most servers, come last. */
+/**
+ * The automata of all roles that take a step. Those with one or two states, such as most servers,
+ * come last.
+ */
 export function automataOf(explored: ExploredSteps): readonly Automaton[] {
   // The root counts as a state.
   const isSmall = ({ outline }: Automaton) => Number(outline.states.length <= 3);
@@ -137,7 +148,10 @@ function isOn(path: readonly string[], { targets }: DrawnArrow): boolean {
   return targets.some((target) => path.includes(target));
 }
 
-/** A note on the initial state, for what the initial dot can't show: other initial states, and messages sent at the start. */
+/**
+ * A note on the initial state, for what the initial dot can't show: other initial states, and
+ * messages sent at the start.
+ */
 function startNote(path: string, starts: readonly RoleStep[]): string | null {
   const own = starts.filter(({ to }) => to === path);
   const sent = effectsIn(own.map((step) => step.sent));
@@ -174,7 +188,10 @@ function scopeText({ model, distinctStates, complete, isExplored }: ExploredStep
   return `Steps read "received / sent". From all ${states} of ${name}${complete ? '' : ', within its bounds'}.`;
 }
 
-/** Keeps the steps whose source state is reachable from an initial state, using only the given steps. */
+/**
+ * Keeps the steps whose source state is reachable from an initial state, using only the given
+ * steps.
+ */
 function reachable(steps: readonly RoleStep[]): readonly RoleStep[] {
   const states = new Set([
     down,
@@ -215,7 +232,10 @@ function withFewerStates(steps: readonly RoleStep[], chart: ChartOutline): reado
   return drawn;
 }
 
-/** How informative the inside of a compound state is: 0 if no step leaves the state, and highest if it sends messages on the main path. */
+/**
+ * How informative the inside of a compound state is: 0 if no step leaves the state, and highest if
+ * it sends messages on the main path.
+ */
 function interestIn(
   path: string,
   steps: readonly RoleStep[],
@@ -235,8 +255,8 @@ function isInside(state: string, path: string): boolean {
 }
 
 /**
- * The name of each state: its description, or else its key. The only drawn state inside a compound state has the name of
- * that state. If two states would share a name, both keep their paths.
+ * The name of each state: its description, or else its key. The only drawn state inside a compound
+ * state has the name of that state. If two states would share a name, both keep their paths.
  */
 function namesOf(
   states: readonly string[],
@@ -281,15 +301,17 @@ interface Outcome {
 }
 
 /**
- * One arrow for all triggers that have the same states, guard and effects. A step that stays in its state has no guard, and
- * without an effect no arrow. The exception is a role with only one state, whose guards are all that there is to see.
+ * One arrow for all triggers that have the same states, guard and effects. A step that stays in its
+ * state has no guard, and without an effect no arrow. The exception is a role with only one state,
+ * whose guards are all that there is to see.
  */
 function arrowsOf(steps: readonly DrawnStep[], chart: ChartOutline): readonly DrawnArrow[] {
   const outcomes = new Map<string, Outcome>();
   const hasOneState = steps.every(({ from, to }) => from === to || from === down);
   const placeOf = ({ transitions }: RoleStep) =>
     chart.arrows.findIndex(({ name }) => name === transitions[0]);
-  // If the role has only one state, its guards read as alternatives, so they keep the order of the chart.
+  // If the role has only one state, its guards read as alternatives, so they keep the order of the
+  // chart.
   const ordered = hasOneState
     ? steps.toSorted((one, other) => placeOf(one) - placeOf(other))
     : steps;

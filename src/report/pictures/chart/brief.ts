@@ -19,8 +19,9 @@ export function namesOfArrow(name: string): readonly string[] {
 }
 
 /**
- * A chart for someone who learns what its states are: the states, one arrow between two of them, and what causes it. It
- * leaves out effects, transitions that change no state, and a first state that is left at once.
+ * A chart for someone who learns what its states are: the states, one arrow between two of them,
+ * and what causes it. It leaves out effects, transitions that change no state, and a first state
+ * that is left at once.
  */
 export function briefOutline(outline: ChartOutline): ChartOutline {
   const { states, arrows } = withoutTransientStart(outline);
@@ -56,7 +57,10 @@ export function briefOutline(outline: ChartOutline): ChartOutline {
   };
 }
 
-/** Removes an initial state that is left immediately, such as one that decides where to resume after a restart. The target of its last `always` transition becomes the initial state. */
+/**
+ * Removes an initial state that is left immediately, such as one that decides where to resume after
+ * a restart. The target of its last `always` transition becomes the initial state.
+ */
 function withoutTransientStart({ id, states, arrows }: ChartOutline): ChartOutline {
   const first = states[0]?.initial;
   const own = arrows.filter(({ source }) => source === first);

@@ -75,7 +75,9 @@ export function tagText({ box }: PlacedTag): { readonly x: number; readonly y: n
   return { x: box.x + tagPadding, y: box.y + baseline(lineHeight, faces.tag) };
 }
 
-/** The text and tags in a box, positioned relative to its upper left corner, and their total size. */
+/**
+ * The text and tags in a box, positioned relative to its upper left corner, and their total size.
+ */
 export interface Content {
   /** The width that the content needs. */
   readonly width: number;
@@ -119,7 +121,8 @@ export function stateContent(
     note === undefined ? [] : [{ runs: [{ text: note, face: 'note' }] }];
   const said = below(tagsBottom, [...descriptionLines(state), ...notedLines]);
   const happenings = happeningLines(state, all, notes);
-  // One or two lines go directly below the state's name. More lines, or a transition, form a separate list.
+  // One or two lines go directly below the state's name. More lines, or a transition, form a
+  // separate list.
   const isList = happenings.length > 2 || happenings.some(({ arrow }) => arrow !== undefined);
   const rule = said.bottom + gap;
   const last = below(isList ? rule + gap : said.bottom, happenings);
@@ -156,7 +159,8 @@ export function emptyContent(size: number): Content {
 /**
  * The text of an arrow's label.
  *
- * @param isListed - Whether the label is one of many beside a line. It then uses fewer lines of text.
+ * @param isListed - Whether the label is one of many beside a line. It then uses fewer lines of
+ *   text.
  */
 export function arrowContent(
   arrow: OutlineArrow,

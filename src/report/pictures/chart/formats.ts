@@ -15,8 +15,8 @@ import { drawnOutline } from './simplify.ts';
 /**
  * A statechart in the DOT language, for Graphviz. Line break at the end.
  *
- * States that hold others are clusters. Graphviz draws arrows between nodes: one from or to a cluster is
- * tied to a point in it and cut at its border.
+ * States that hold others are clusters. Graphviz draws arrows between nodes: one from or to a
+ * cluster is tied to a point in it and cut at its border.
  *
  * @param overlay - What was counted. Arrows that are never taken are dashed.
  *
@@ -84,7 +84,9 @@ function stateLines(state: OutlineState, outline: NotedOutline, names: Names): r
   ];
 }
 
-/** The DOT lines for the arrow to a state's initial child, or from a history state to its default. */
+/**
+ * The DOT lines for the arrow to a state's initial child, or from a history state to its default.
+ */
 function startLines(state: OutlineState, outline: ChartOutline, names: Names): readonly string[] {
   if (state.initial === null) return [];
   const ends = { from: state.path, to: state.initial };
@@ -131,8 +133,9 @@ const columns = 40;
 /**
  * A statechart as a Mermaid state diagram, which GitHub draws. Line break at the end.
  *
- * Mermaid knows no history states and no effects of states: these are written into the boxes. The chart
- * itself has no frame, so its own transitions belong to a dashed box that says "in any state".
+ * Mermaid knows no history states and no effects of states: these are written into the boxes. The
+ * chart itself has no frame, so its own transitions belong to a dashed box that says "in any
+ * state".
  *
  * @param overlay - What was counted.
  *

@@ -10,7 +10,10 @@ import { arrowContent, emptyContent, stateContent, type Content } from './conten
 import { isContainer, isHistory, isWithin, type Notes } from './labels.ts';
 import { flowOf } from './main-path.ts';
 
-/** One drawn line that stands for all arrows from one state to another. An arrow with several targets belongs to several connections. */
+/**
+ * One drawn line that stands for all arrows from one state to another. An arrow with several
+ * targets belongs to several connections.
+ */
 export interface Connection {
   /** The id of its edge in the graph. */
   readonly id: string;
@@ -88,8 +91,8 @@ export function outerEnd({ source, target }: Connection): 'source' | 'target' | 
 }
 
 /**
- * Whether a line leads back to a state that comes earlier. The graph inverts it, so that it has no cycles
- * and earlier states are drawn before later ones.
+ * Whether a line leads back to a state that comes earlier. The graph inverts it, so that it has no
+ * cycles and earlier states are drawn before later ones.
  */
 export function leadsBack(outline: ChartOutline, { source, target }: Connection): boolean {
   const { places } = flowOf(outline);
@@ -108,7 +111,10 @@ export interface Room {
   readonly layerSizeMax?: number;
 }
 
-/** A chart as a graph of boxes, labels and lines that have sizes and no places. It runs from top to bottom. */
+/**
+ * A chart as a graph of boxes, labels and lines that have sizes and no places. It runs from top to
+ * bottom.
+ */
 export function graphOf(outline: ChartOutline, notes: Notes, room: Room): LayoutNode {
   const edges = [...startEdges(outline), ...connectionEdges(outline, notes)];
   return {
@@ -155,7 +161,8 @@ function nodeOf(state: OutlineState, around: Around): LayoutNode {
     layoutOptions: {
       ...containerOptions(around),
       ...(open.has(state.path) ? openOptions : closedOptions),
-      // Lines from the state to its own children start at its top, so ELK must not put any child beside their start.
+      // Lines from the state to its own children start at its top, so ELK must not put any child
+      // beside their start.
       'elk.separateConnectedComponents': String(
         !marks.some(({ id: mark }) => mark.startsWith(idOf.mark(''))),
       ),
@@ -163,14 +170,18 @@ function nodeOf(state: OutlineState, around: Around): LayoutNode {
       'elk.aspectRatio': hasFewRegions ? String(((around.layerSizeMax ?? 6) - 1) / 4) : '0.2',
       'elk.padding': `[top=${content.height + innerGap},left=18,bottom=18,right=18]`,
       'elk.nodeSize.constraints': 'MINIMUM_SIZE',
-      // ELK lays out from left to right and rotates the result. It doesn't rotate the minimum size of a state that is laid out together with its parent, so width and height are swapped here.
+      // ELK lays out from left to right and rotates the result. It doesn't rotate the minimum size
+      // of a state that is laid out together with its parent, so width and height are swapped here.
       'elk.nodeSize.minimum': `(${(isTurned ? size.toReversed() : size).join()})`,
     },
     children: [...marks, ...children],
   };
 }
 
-/** The states whose border a line crosses, and their parents. ELK lays out every other state separately. */
+/**
+ * The states whose border a line crosses, and their parents. ELK lays out every other state
+ * separately.
+ */
 function openStates(outline: ChartOutline): ReadonlySet<string> {
   const parents = new Map(outline.states.map(({ path, parent }) => [path, parent]));
   const starts = outline.states.flatMap(({ path, initial }) =>
@@ -199,7 +210,10 @@ export function sizeOf(labels: readonly Content[]) {
   return { width: labels[0]?.width ?? 0, height };
 }
 
-/** The width that a box needs to keep the ends of its edges apart. Edges enter on one side and leave on the other. */
+/**
+ * The width that a box needs to keep the ends of its edges apart. Edges enter on one side and leave
+ * on the other.
+ */
 function roomForEnds(id: string, edges: readonly LayoutEdge[]): number {
   const above = edges.filter(({ targets }) => targets.includes(id)).length;
   const below = edges.filter(({ sources }) => sources.includes(id)).length;
@@ -312,7 +326,10 @@ export interface LayoutSection {
 
 type LayoutOptions = Record<string, string>;
 
-/** A function that lays out a graph with ELK. It is passed in because ELK is large: commands load it, and web pages get precomputed layouts. */
+/**
+ * A function that lays out a graph with ELK. It is passed in because ELK is large: commands load
+ * it, and web pages get precomputed layouts.
+ */
 export type LayoutEngine = (graph: LayoutNode) => Promise<LayoutNode>;
 
 /** Options of a node that has others inside. */
@@ -355,7 +372,10 @@ const straightOptions: LayoutOptions = {
 /** ELK's options for a state that is laid out in one pass with its descendants. */
 const openOptions: LayoutOptions = { 'elk.hierarchyHandling': 'INCLUDE_CHILDREN' };
 
-/** ELK's options for a state that is laid out separately. Only then can ELK keep the order of the nodes. */
+/**
+ * ELK's options for a state that is laid out separately. Only then can ELK keep the order of the
+ * nodes.
+ */
 const closedOptions: LayoutOptions = {
   'elk.hierarchyHandling': 'SEPARATE_CHILDREN',
   'elk.layered.considerModelOrder.strategy': 'PREFER_EDGES',
@@ -374,12 +394,18 @@ const labelOptions: LayoutOptions = {
   'elk.edgeLabels.placement': 'CENTER',
 };
 
-/** ELK's options for the point where a line from a state to its own child starts. The point goes into the first layer. */
+/**
+ * ELK's options for the point where a line from a state to its own child starts. The point goes
+ * into the first layer.
+ */
 const markOptions: LayoutOptions = {
   'elk.layered.layering.layerConstraint': 'FIRST',
 };
 
-/** The name of a monitor's chart among the charts of a model: the monitor's name, or `monitor:lamp` if a role is also called `lamp`. */
+/**
+ * The name of a monitor's chart among the charts of a model: the monitor's name, or `monitor:lamp`
+ * if a role is also called `lamp`.
+ */
 export function monitorChart(name: string, { processes }: Pick<Model, 'processes'>): string {
   return processes.some(({ role }) => role === name) ? `monitor:${name}` : name;
 }

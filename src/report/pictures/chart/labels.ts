@@ -13,7 +13,9 @@ export const textWidthMax = 245;
 /** A name is broken only if it is wider than this. */
 const nameWidthMax = 330;
 
-/** The maximum width of the actions in an arrow's label. Wider labels would push the states apart. */
+/**
+ * The maximum width of the actions in an arrow's label. Wider labels would push the states apart.
+ */
 const effectsWidthMax = 150;
 
 /** The maximum width of the text at the top of a compound state. */
@@ -29,7 +31,10 @@ export function isHistory({ kind }: Pick<OutlineState, 'kind'>): boolean {
   return kind === 'shallow history' || kind === 'deep history';
 }
 
-/** Whether a chart can be drawn without a frame, because its root state has nothing to show but its name. */
+/**
+ * Whether a chart can be drawn without a frame, because its root state has nothing to show but its
+ * name.
+ */
 export function isBare({ states: [root], arrows }: ChartOutline): boolean {
   if (root?.kind !== 'compound' || happeningLines(root, [], noNotes).length > 0) return false;
   const { path, tags, description } = root;
@@ -37,7 +42,10 @@ export function isBare({ states: [root], arrows }: ChartOutline): boolean {
   return !isEnd && tags.length === 0 && description === null;
 }
 
-/** The first lines of a state: its name, and its kind if the drawing doesn't show the kind otherwise. */
+/**
+ * The first lines of a state: its name, and its kind if the drawing doesn't show the kind
+ * otherwise.
+ */
 export function nameLines({
   path,
   key,
@@ -72,7 +80,8 @@ export function descriptionLines({
 }
 
 /**
- * What happens in a state: its effects when it is entered and left, and the arrows that change no state.
+ * What happens in a state: its effects when it is entered and left, and the arrows that change no
+ * state.
  *
  * @param all - The arrows of the chart.
  * @param notes - What was counted, by the names of arrows.
@@ -113,9 +122,15 @@ function headedLines(word: string, text: string): readonly Line[] {
 
 /** An arrow as it is drawn. */
 export interface DrawnArrow extends OutlineArrow {
-  /** The text that names the arrow's target if no line is drawn, as when it restarts its own state or leaves the picture. */
+  /**
+   * The text that names the arrow's target if no line is drawn, as when it restarts its own state
+   * or leaves the picture.
+   */
   readonly leadsTo?: string;
-  /** The arrow's position among its alternatives in the whole chart. A picture may show only some of them. */
+  /**
+   * The arrow's position among its alternatives in the whole chart. A picture may show only some of
+   * them.
+   */
   readonly choice?: ArrowChoice;
   /** The arrow's real source and target, if they are inside a collapsed state: `from charging`. */
   readonly via?: readonly string[];
@@ -133,9 +148,15 @@ export interface ArrowChoice {
 export interface DrawnState extends OutlineState {
   /** For a collapsed state, whose inside has its own picture: the keys of its children. */
   readonly hides?: readonly string[];
-  /** For a collapsed state: the events that it handles inside, and that none of its outgoing arrows names. */
+  /**
+   * For a collapsed state: the events that it handles inside, and that none of its outgoing arrows
+   * names.
+   */
   readonly handles?: readonly string[];
-  /** For a box that stands for several states with the same outgoing arrow: the names of these states. */
+  /**
+   * For a box that stands for several states with the same outgoing arrow: the names of these
+   * states.
+   */
   readonly lists?: readonly string[];
 }
 
@@ -228,7 +249,10 @@ function withTarget(lines: readonly Line[], leadsTo: string | undefined): readon
   return isShort ? [...lines.slice(0, -1), joint] : [...lines, ...target];
 }
 
-/** The state that a transition with `reenter` exits and enters again, where its line doesn't show that: its source if it leads to a descendant, or the whole machine. */
+/**
+ * The state that a transition with `reenter` exits and enters again, where its line doesn't show
+ * that: its source if it leads to a descendant, or the whole machine.
+ */
 function enteredAgain({ source, targets, reenters }: OutlineArrow): readonly string[] {
   if (!reenters) return [];
   if (source !== '' && targets.includes('')) return [''];
@@ -244,7 +268,11 @@ export function isWithin(path: string, around: string): boolean {
   return around === '' || path.startsWith(`${around}.`);
 }
 
-/** The number and guard that tell an arrow from the others of its state with the same trigger. An arrow without a guard gets `[else]` after guarded arrows, and `[never]` after an arrow that is always taken. A single guard and its `[else]` need no numbers. */
+/**
+ * The number and guard that tell an arrow from the others of its state with the same trigger. An
+ * arrow without a guard gets `[else]` after guarded arrows, and `[never]` after an arrow that is
+ * always taken. A single guard and its `[else]` need no numbers.
+ */
 export function choiceAmong(all: readonly OutlineArrow[], arrow: OutlineArrow): ArrowChoice {
   const { name, source, kind, trigger, guard } = arrow;
   const rivals = all.filter(
@@ -329,13 +357,18 @@ export interface LabelPiece {
 export interface Line {
   /** The pieces, from left to right. */
   readonly runs: readonly LabelPiece[];
-  /** The name of the arrow, if this line of text is drawn instead of an arrow that changes no state. */
+  /**
+   * The name of the arrow, if this line of text is drawn instead of an arrow that changes no state.
+   */
   readonly arrow?: string;
   /** The subchart that this line of text stands for. */
   readonly subchart?: Subchart;
 }
 
-/** A part of a chart that has its own picture: a machine that the chart runs, or the inside of a closed state. */
+/**
+ * A part of a chart that has its own picture: a machine that the chart runs, or the inside of a
+ * closed state.
+ */
 export interface Subchart {
   /** Whether it is a machine that the chart runs, or a closed state. */
   readonly kind: 'actor' | 'state';
@@ -361,7 +394,10 @@ export function arrowTexts(
   return arrowLines(arrow, arrows, notes).map(textOf);
 }
 
-/** What a state says besides its name as lines of plain text: its tags, its description, and what happens in it. */
+/**
+ * What a state says besides its name as lines of plain text: its tags, its description, and what
+ * happens in it.
+ */
 export function stateTexts(
   state: OutlineState,
   { arrows, notes }: NotedOutline,

@@ -10,7 +10,8 @@ describe('columnLayout', () => {
     const { states, width, height } = await columnLayout(lampOutline, plainEngine);
     expect([width, height]).toEqual([1001, 600]);
     expect(states.map(({ path }) => path)).toEqual(lampOutline.states.map(({ path }) => path));
-    // The picture, the chart, the dot in which it begins, the mark of the arrow into it, and then this one.
+    // The picture, the chart, the dot in which it begins, the mark of the arrow into it, and then
+    // this one.
     const off = states.find(({ path }) => path === 'off');
     expect(off?.box).toMatchObject({ x: 400, y: 200 });
     expect(off?.content.lines[0]).toMatchObject({ x: 414, runs: [{ text: 'off' }] });

@@ -63,7 +63,10 @@ export interface PlacedState extends Pick<OutlineState, 'path' | 'key' | 'kind'>
   readonly box: Box;
   /** The name of the state, and the text below it. */
   readonly content: Content;
-  /** The vertical position at which the state's text ends and its children begin. Undefined if it has no children. */
+  /**
+   * The vertical position at which the state's text ends and its children begin. Undefined if it
+   * has no children.
+   */
   readonly header: number | undefined;
   /** Whether the state is a region of a parallel state. */
   readonly isRegion: boolean;
@@ -85,7 +88,9 @@ export interface PlacedStart {
   readonly points: readonly Point[];
 }
 
-/** An arrow with its route and label. An arrow with several targets is placed once for each target. */
+/**
+ * An arrow with its route and label. An arrow with several targets is placed once for each target.
+ */
 export interface PlacedArrow extends Pick<OutlineArrow, 'name' | 'kind' | 'source'> {
   /** The path of the state at which the arrow ends. */
   readonly target: string;
@@ -98,15 +103,17 @@ export interface PlacedArrow extends Pick<OutlineArrow, 'name' | 'kind' | 'sourc
 }
 
 /**
- * Finds a place for every state and arrow of a chart, in one picture of any width. A large chart gets shorter labels,
- * but loses no arrow.
+ * Finds a place for every state and arrow of a chart, in one picture of any width. A large chart
+ * gets shorter labels, but loses no arrow.
  *
  * @param engine - The `layout` of ELK, as the package elkjs has it.
- * @param notes - What was counted: a line of small print for an arrow, by its name, or for a state, by its
- * path.
- * @param place - A pane of the lab scrolls, and has no tables beside it: there, a chart keeps its details.
+ * @param notes - What was counted: a line of small print for an arrow, by its name, or for a state,
+ *   by its path.
+ * @param place - A pane of the lab scrolls, and has no tables beside it: there, a chart keeps its
+ *   details.
  *
- * Cost: up to eight runs of ELK, mostly two or none. It takes 0.2-0.5 s for its first graph and some 20 ms for each one after it.
+ * Cost: up to eight runs of ELK, mostly two or none. It takes 0.2-0.5 s for its first graph and
+ * some 20 ms for each one after it.
  */
 export async function chartLayout(
   outline: ChartOutline,
@@ -151,7 +158,8 @@ export async function chooseLayout(
   // ELK's layout would have neither fewer crossings nor less height than this row.
   if (isPlainRow && (row.height <= rowHeightMax || widthMax === Infinity)) return row;
   const column = await columnLayout(drawn, setting.engine, notes, widthMax);
-  // With many states, a row layout with crossings is hard to follow, because its lines run in all directions.
+  // With many states, a row layout with crossings is hard to follow, because its lines run in all
+  // directions.
   const isMaze = !isPlainRow && drawn.states.length > mazeStatesMin && column.width <= widthMax;
   if (row === undefined || isMaze) return column;
   return layoutCost(row, widthMax) <= layoutCost(column, widthMax) ? row : column;
@@ -161,7 +169,10 @@ const rowWidthMax = 1350;
 const rowHeightMax = 700;
 const mazeStatesMin = 10;
 
-/** How hard a layout is to read, in units of the picture. One that is too wide costs more than any that fits. */
+/**
+ * How hard a layout is to read, in units of the picture. One that is too wide costs more than any
+ * that fits.
+ */
 export function layoutCost(layout: ChartLayout, widthMax: number): number {
   const { width, height } = layout;
   if (width > widthMax) return 1e6 * width;
@@ -194,7 +205,10 @@ function segmentsOf({ arrows, starts }: ChartLayout): readonly Box[] {
   );
 }
 
-/** Lays out a chart from top to bottom with ELK. If it is too wide, it is turned, or fewer states stand side by side. */
+/**
+ * Lays out a chart from top to bottom with ELK. If it is too wide, it is turned, or fewer states
+ * stand side by side.
+ */
 export async function columnLayout(
   outline: ChartOutline,
   engine: LayoutEngine,
@@ -226,19 +240,24 @@ export async function columnLayout(
   for (const layerSizeMax of layerSizesMax) {
     if (best.layout.width <= widthMax || drawn.states.length > narrowedStatesMax) break;
     const narrower = await arrange({ isThorough, layerSizeMax });
-    // If the layout got wider, its width comes from the lines, and more layers would only make them longer.
+    // If the layout got wider, its width comes from the lines, and more layers would only make them
+    // longer.
     if (narrower.layout.width > best.layout.width * 1.05) break;
     if (narrower.cost < best.cost) best = narrower;
   }
   if (best.layout.width > widthMax) return best.layout;
-  // ELK fails on a few graphs with fixed ports. These keep the layout whose main path is less straight.
+  // ELK fails on a few graphs with fixed ports. These keep the layout whose main path is less
+  // straight.
   const straight = await arrange({ ...best.room, isThorough }, best.placed).catch(() => best);
   return !mustFit || straight.cost <= best.cost + 1.5 * crossingCost
     ? straight.layout
     : best.layout;
 }
 
-/** Whether a chart is flat and much wider than deep, such as a state with many branches. It may fit if it is turned. */
+/**
+ * Whether a chart is flat and much wider than deep, such as a state with many branches. It may fit
+ * if it is turned.
+ */
 function isFan(drawn: DrawnOutline, { width, height }: ChartLayout): boolean {
   const isFlat =
     !drawn.states.slice(1).some(isContainer) &&
@@ -252,10 +271,16 @@ const layerSizesMax = [4, 3, 2];
 /** A layout with more crossings than this isn't worth improving. */
 const hopelessCrossings = 8;
 
-/** Charts with more states aren't narrowed by adding layers, because routing lines through so many layers takes minutes. */
+/**
+ * Charts with more states aren't narrowed by adding layers, because routing lines through so many
+ * layers takes minutes.
+ */
 const narrowedStatesMax = 60;
 
-/** The maximum number of attempts to widen states. After that, a line may run behind the text of a state. */
+/**
+ * The maximum number of attempts to widen states. After that, a line may run behind the text of a
+ * state.
+ */
 const attemptsMax = 4;
 
 interface Reading {
@@ -285,7 +310,10 @@ function placementOf(placed: LayoutNode, outline: ChartOutline, notes: Notes): P
   return { width: Math.ceil(width), height: Math.ceil(height), boxes, routes: new Map(routes) };
 }
 
-/** Completes a layout from the positions of its boxes and lines, by positioning the text of each state and arrow. */
+/**
+ * Completes a layout from the positions of its boxes and lines, by positioning the text of each
+ * state and arrow.
+ */
 function read(placement: Placement, outline: DrawnOutline, notes: Notes): Reading {
   const { width, height, boxes, routes } = placement;
   const starts = outline.states
@@ -420,20 +448,22 @@ function crossingsOf(band: Box, way: readonly Point[]): readonly Interval[] {
 }
 
 /**
- * A name for what is drawn of a chart, such as `participant-9c20f1-03ab77`: charts with the same name look the
- * same. It can name a file.
+ * A name for what is drawn of a chart, such as `participant-9c20f1-03ab77`: charts with the same
+ * name look the same. It can name a file.
  */
 export const chartName = memoize((outline: ChartOutline): string => {
   const text = JSON.stringify(outline);
-  // Each half of the text gets its own checksum, which makes a collision between charts with the same id unlikely.
+  // Each half of the text gets its own checksum, which makes a collision between charts with the
+  // same id unlikely.
   const half = text.length >> 1;
   const id = outline.id.replace(/[^\w-]/g, '_');
   return `${id}-${checkDigits(text.slice(0, half))}-${checkDigits(text.slice(half))}`;
 });
 
 /**
- * The largest chart that is laid out. At the limit on rows, a layout takes 20 s and 1 GB; the largest of the bundled charts
- * has 39. ELK's time also grows steeply with the levels, and its stack with the states.
+ * The largest chart that is laid out. At the limit on rows, a layout takes 20 s and 1 GB; the
+ * largest of the bundled charts has 39. ELK's time also grows steeply with the levels, and its
+ * stack with the states.
  */
 const limits = { rows: 20_000, levels: 24, states: 1000 };
 
@@ -457,14 +487,16 @@ export function isDrawable(outline: ChartOutline): boolean {
 }
 
 /**
- * Refuses a chart whose layout would take minutes or all memory, or whose main path names an unknown state.
+ * Refuses a chart whose layout would take minutes or all memory, or whose main path names an
+ * unknown state.
  *
  * @throws FaultlineError `FL601`.
  */
 export function requireDrawable(outline: ChartOutline): void {
   const excess = excessText(outline);
   const paths = outline.states.map(({ path }) => path);
-  // Only a whole chart is validated, because the outline of one state's inside lacks some states of the main path.
+  // Only a whole chart is validated, because the outline of one state's inside lacks some states of
+  // the main path.
   const unknown =
     paths[0] === '' ? outline.mainPath?.find((one) => !paths.includes(one)) : undefined;
   if (unknown !== undefined) {
@@ -483,8 +515,9 @@ export function requireDrawable(outline: ChartOutline): void {
 }
 
 /**
- * How many rows of states the arrows of a chart pass, all together, when each state stands below those that
- * lead to it. The layout keeps a node for each arrow in each row: its time and memory grow with this number.
+ * How many rows of states the arrows of a chart pass, all together, when each state stands below
+ * those that lead to it. The layout keeps a node for each arrow in each row: its time and memory
+ * grow with this number.
  *
  * Cost: linear in states and arrows.
  */
@@ -498,7 +531,8 @@ export function rowsPassed(outline: ChartOutline): number {
     })
     .sort((one, other) => one.from - other.from);
   const rows = outline.states.map(() => 0);
-  // The sources of arrows come in order, so a state's row is final before its own arrows are visited.
+  // The sources of arrows come in order, so a state's row is final before its own arrows are
+  // visited.
   for (const { from, to } of arrows) {
     rows[to] = Math.max(rows[to] as number, (rows[from] as number) + 1);
   }

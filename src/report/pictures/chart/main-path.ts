@@ -8,11 +8,19 @@ import { isContainer, isWithin, type DrawnState } from './labels.ts';
 
 /** The reading order of a chart's states, and its main path. */
 export interface Flow {
-  /** The place of each state, by path. An arrow leads to a later state, unless it closes a cycle. */
+  /**
+   * The place of each state, by path. An arrow leads to a later state, unless it closes a cycle.
+   */
   readonly places: ReadonlyMap<string, number>;
-  /** The states and arrows to draw in a straight line: in each compound state, the path to its final or farthest child. */
+  /**
+   * The states and arrows to draw in a straight line: in each compound state, the path to its final
+   * or farthest child.
+   */
   readonly straight: ReadonlySet<string>;
-  /** The paths of the states and the names of the arrows on the main path. Empty unless the chart declares one, or has only one way forward. */
+  /**
+   * The paths of the states and the names of the arrows on the main path. Empty unless the chart
+   * declares one, or has only one way forward.
+   */
   readonly main: ReadonlySet<string>;
 }
 
@@ -27,10 +35,11 @@ interface Link {
 }
 
 /**
- * Finds the way through a chart that its layout keeps straight. It visits the states that the chart names. Otherwise it is
- * a guess: it leads to the farthest final state, because the nearest is often a cancellation; without one, to the farthest
- * dead end, or else the farthest state. It avoids errors and timeouts, and takes the first arrow of each state that gets
- * there. A guess is never the main path.
+ * Finds the way through a chart that its layout keeps straight. It visits the states that the chart
+ * names. Otherwise it is a guess: it leads to the farthest final state, because the nearest is
+ * often a cancellation; without one, to the farthest dead end, or else the farthest state. It
+ * avoids errors and timeouts, and takes the first arrow of each state that gets there. A guess is
+ * never the main path.
  *
  * Cost: linear in states and arrows, times their depth.
  */
@@ -135,7 +144,10 @@ class FlowFinder {
     }
   }
 
-  /** Whether a path is the only way forward: every other arrow from its states leads back, and the path doesn't look like a failure. */
+  /**
+   * Whether a path is the only way forward: every other arrow from its states leads back, and the
+   * path doesn't look like a failure.
+   */
   #isOnlyWay({ path }: OutlineState, stops: readonly string[], way: readonly Link[]): boolean {
     const jumps = this.#inward
       .filter(({ source }) => source === path || isWithin(path, source))
@@ -153,7 +165,10 @@ class FlowFinder {
     );
   }
 
-  /** The main path among the children of a state. It visits the children that the chart's `mainPath` names or, if there are none, leads to an end. */
+  /**
+   * The main path among the children of a state. It visits the children that the chart's `mainPath`
+   * names or, if there are none, leads to an end.
+   */
   #wayThrough(
     children: readonly OutlineState[],
     first: string,
@@ -178,7 +193,10 @@ class FlowFinder {
     );
   }
 
-  /** Extends a path to the farthest of the goals. It uses unusual arrows, such as timeouts, only if no goal is reachable without them. */
+  /**
+   * Extends a path to the farthest of the goals. It uses unusual arrows, such as timeouts, only if
+   * no goal is reachable without them.
+   */
   #wayTo(
     passed: readonly string[],
     goals: readonly string[],
@@ -221,7 +239,10 @@ class FlowFinder {
     return undefined;
   }
 
-  /** Chooses among the links with the same ends as `link`. It prefers the link out of the last state that `mainPath` names, and otherwise the link out of the last inner state. */
+  /**
+   * Chooses among the links with the same ends as `link`. It prefers the link out of the last state
+   * that `mainPath` names, and otherwise the link out of the last inner state.
+   */
   #bestExit(links: readonly Link[], link: Link): Link {
     const alike = links.filter(({ to }) => to === link.to);
     const named = this.#named.findLast((path) => isWithin(path, link.from));
@@ -230,7 +251,10 @@ class FlowFinder {
     return alike.find(({ arrow }) => arrow.source === source)!;
   }
 
-  /** The children of a state in reverse postorder of a depth-first search that follows the given ones first. A list of states stands right before its target. */
+  /**
+   * The children of a state in reverse postorder of a depth-first search that follows the given
+   * ones first. A list of states stands right before its target.
+   */
   #inOrder(children: readonly DrawnState[], stops: readonly string[]): readonly OutlineState[] {
     const byPath = new Map(children.map((child) => [child.path, child]));
     const nextStops = new Map(stops.map((path, at) => [path, stops.slice(at + 1, at + 2)]));
@@ -256,15 +280,19 @@ class FlowFinder {
 /** How the main path enters and leaves a state. */
 interface Passage {
   readonly isMain: boolean;
-  /** The target of the arrow by which the path enters the state. `exit` is the arrow by which the path leaves. */
+  /**
+   * The target of the arrow by which the path enters the state. `exit` is the arrow by which the
+   * path leaves.
+   */
   readonly entry?: string | undefined;
   readonly exit?: OutlineArrow | undefined;
 }
 
 /**
- * How unusual the arrows of a chart are: 1 for a timeout, and for an arrow with the same ends as one. 2 for the failure
- * of an actor, for an arrow whose event or target is named like a failure, and for the guarded choices of a first state that is
- * left at once, which resume work after a restart.
+ * How unusual the arrows of a chart are: 1 for a timeout, and for an arrow with the same ends as
+ * one. 2 for the failure of an actor, for an arrow whose event or target is named like a failure,
+ * and for the guarded choices of a first state that is left at once, which resume work after a
+ * restart.
  */
 function ranksIn({ states, arrows }: ChartOutline): (arrow: OutlineArrow) => number {
   const endsOf = ({ source, targets }: OutlineArrow) => JSON.stringify([source, targets]);
@@ -279,7 +307,10 @@ function ranksIn({ states, arrows }: ChartOutline): (arrow: OutlineArrow) => num
   };
 }
 
-/** Matches names that suggest a failure. A wrong guess only changes which line is straight, or leaves a chart without a main path. */
+/**
+ * Matches names that suggest a failure. A wrong guess only changes which line is straight, or
+ * leaves a chart without a main path.
+ */
 const failureName =
   /abort|broken|cancel|compensat|disconnect|error|expire|fail|lost|refute|reject|undo|violat/i;
 

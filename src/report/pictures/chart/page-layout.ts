@@ -20,7 +20,8 @@ import {
 import { withStateLists } from './state-lists.ts';
 
 /**
- * Lays out a chart so that it can be read on a page. It takes the first of these that is narrow and clear enough:
+ * Lays out a chart so that it can be read on a page. It takes the first of these that is narrow and
+ * clear enough:
  *
  * 1. a small chart with all its details;
  * 2. short labels, and one arrow for an event that leads from many states to one;
@@ -63,7 +64,10 @@ const pictureWidthMax = (880 * faces.plain.size) / 11;
 /** A taller picture takes more than two screens. */
 const pictureHeightMax = 1800;
 
-/** A chart with more states never shows actions, and one with many more is never drawn whole if it has compound states. */
+/**
+ * A chart with more states never shows actions, and one with many more is never drawn whole if it
+ * has compound states.
+ */
 const smallStatesMax = 10;
 const nestedStatesMax = 30;
 
@@ -72,7 +76,11 @@ function isClear(layout: ChartLayout, crossingsMax: number): boolean {
   return fits && countCrossedArrows(layout) <= crossingsMax;
 }
 
-/** Overviews of a chart: first the whole chart, then with more and more states collapsed. Parallel states and only children stay open as long as possible, because an overview would show nothing without them. */
+/**
+ * Overviews of a chart: first the whole chart, then with more and more states collapsed. Parallel
+ * states and only children stay open as long as possible, because an overview would show nothing
+ * without them.
+ */
 function overviewsOf(outline: DrawnOutline, notes: Notes): DrawnOutline[] {
   const childrenOf = ({ path }: OutlineState) =>
     outline.states.filter(({ parent }) => parent === path);
@@ -99,7 +107,10 @@ function overviewsOf(outline: DrawnOutline, notes: Notes): DrawnOutline[] {
 
 type StaysOpen = (state: OutlineState, parent: OutlineState) => boolean;
 
-/** Replaces each arrow to an ancestor of its source by text in the source. Its line would run back up past all states in between. */
+/**
+ * Replaces each arrow to an ancestor of its source by text in the source. Its line would run back
+ * up past all states in between.
+ */
 function withoutReturns(outline: DrawnOutline): DrawnOutline {
   return withoutLines(
     outline,
@@ -107,7 +118,10 @@ function withoutReturns(outline: DrawnOutline): DrawnOutline {
   );
 }
 
-/** Replaces more and more arrows of a flat chart by text in their source states, as long as that makes the chart easier to read. */
+/**
+ * Replaces more and more arrows of a flat chart by text in their source states, as long as that
+ * makes the chart easier to read.
+ */
 async function untangle(outline: DrawnOutline, setting: LayoutSetting): Promise<ChartLayout> {
   const { spare, needed } = rankLines(outline);
   const lines = [...spare, ...needed];
@@ -141,7 +155,10 @@ async function untangle(outline: DrawnOutline, setting: LayoutSetting): Promise<
 /** A state with more outgoing lines than this makes a chart too wide. See {@link extraBranches}. */
 const branchesMax = 4;
 
-/** The lines that make a chart wide: of each state with many branches, all but the three that lead on to the most. */
+/**
+ * The lines that make a chart wide: of each state with many branches, all but the three that lead
+ * on to the most.
+ */
 function extraBranches(outline: DrawnOutline): readonly Connection[] {
   const forward = connectionsOf(outline).filter((line) => !leadsBack(outline, line));
   const linesFrom = (path: string) => forward.filter(({ source }) => source === path);
@@ -156,7 +173,10 @@ function extraBranches(outline: DrawnOutline): readonly Connection[] {
     );
 }
 
-/** Keeps one incoming line for each state whose incoming lines would all be replaced by text. It keeps the line from the source with the fewest other lines. */
+/**
+ * Keeps one incoming line for each state whose incoming lines would all be replaced by text. It
+ * keeps the line from the source with the fewest other lines.
+ */
 function withoutOnlyEntries(
   written: readonly Connection[],
   outline: DrawnOutline,
@@ -175,7 +195,10 @@ function withoutOnlyEntries(
   return written.filter((line) => !drawn.includes(line));
 }
 
-/** The cost of writing an arrow as text instead of drawing it: a little more than a long line with a crossing. */
+/**
+ * The cost of writing an arrow as text instead of drawing it: a little more than a long line with a
+ * crossing.
+ */
 const writtenLineCost = 450;
 
 /**
@@ -200,7 +223,8 @@ function rankLines(outline: DrawnOutline) {
   const reached = new Set([...starts, ...lines.filter(isStraight).map(({ target }) => target)]);
   for (const path of reached) {
     const branches = linesFrom(path);
-    // If a state has a branch to each step of a wizard, the lines from step to step matter more than these branches.
+    // If a state has a branch to each step of a wizard, the lines from step to step matter more
+    // than these branches.
     const steps = branches.flatMap(({ target }) => (target === path ? [] : linesFrom(target)));
     const shortcuts = branches.filter(({ target }) =>
       steps.some((step) => step.target === target && spanOf(step) === 1),

@@ -22,13 +22,19 @@ import { rimWidth, tagText, type Content, type PlacedLine } from './contents.ts'
 import { faces, isHistory, isWithin, type Notes, type Subchart } from './labels.ts';
 import type { ChartLayout, PlacedArrow, PlacedStart, PlacedState } from './layout.ts';
 
-/** The highlighted parts of a chart. Marks don't affect positions, so one layout serves for all marks. */
+/**
+ * The highlighted parts of a chart. Marks don't affect positions, so one layout serves for all
+ * marks.
+ */
 export interface ChartMarks {
   /** The paths of the states that are active. */
   readonly active?: ReadonlySet<string>;
   /** The names of the arrows that were taken, and the paths of the states that were entered. */
   readonly taken?: ReadonlySet<string>;
-  /** The names of the arrows that were never taken, and the paths of the states that were never entered. */
+  /**
+   * The names of the arrows that were never taken, and the paths of the states that were never
+   * entered.
+   */
   readonly never?: ReadonlySet<string>;
   /** The names of the arrows and the paths of the states on the main path. */
   readonly main?: ReadonlySet<string>;
@@ -88,7 +94,8 @@ export function chartPicture(
     content: [
       ...states.map((state) => stateBox(state, marks, links)),
       ...starts.map((one) => start(one, isMainStart(one))),
-      // All lines are drawn below all labels. If arrows share a line, the arrow with the most important mark is on top.
+      // All lines are drawn below all labels. If arrows share a line, the arrow with the most
+      // important mark is on top.
       ...arrows
         .toSorted((one, other) => rankOf(one, marks) - rankOf(other, marks))
         .map((arrow) => arrowLine(arrow, marks, containers.has(arrow.source))),
@@ -112,7 +119,10 @@ export function subchartsIn({ states }: Pick<ChartLayout, 'states'>): readonly S
   return states.flatMap(({ content }) => content.lines.flatMap(({ subchart }) => subchart ?? []));
 }
 
-/** Explains the signs that a chart has, in rows below it. The picture of a run has a caption instead. */
+/**
+ * Explains the signs that a chart has, in rows below it. The picture of a run has a caption
+ * instead.
+ */
 function legendOf({ width, height, states, arrows }: ChartLayout, { main }: ChartMarks) {
   if (main === undefined || arrows.length === 0) return { height: 0, content: [] };
   const runs = arrows.flatMap(({ content }) => content.lines.flatMap((one) => one.runs));
@@ -310,7 +320,10 @@ function start({ dot, points }: PlacedStart, isMain: boolean): SvgElement {
   ]);
 }
 
-/** @param hasFoot - Whether to mark the arrow's start, because it begins at a border that other lines only cross. */
+/**
+ * @param hasFoot - Whether to mark the arrow's start, because it begins at a border that other
+ *   lines only cross.
+ */
 function arrowLine({ name, points }: PlacedArrow, marks: ChartMarks, hasFoot: boolean): SvgElement {
   const classes = ['arrow', ...markOf(name, marks)].join(' ');
   const isThick = rankOf({ name }, marks) === 2;
@@ -369,7 +382,10 @@ function lineText({ x, y, runs }: PlacedLine): SvgElement {
   );
 }
 
-/** The classes of a part. An arrow of a brief chart is never taken only if none of its transitions is. */
+/**
+ * The classes of a part. An arrow of a brief chart is never taken only if none of its transitions
+ * is.
+ */
 function markOf(part: string, marks: ChartMarks): readonly string[] {
   const { main, active, taken, never, classes } = marks;
   const names = namesOfArrow(part);
@@ -399,7 +415,9 @@ export interface TraceInChart {
   readonly step?: number | undefined;
 }
 
-/** Where the processes of a role are after some steps of a trace, and the way that led them there. */
+/**
+ * Where the processes of a role are after some steps of a trace, and the way that led them there.
+ */
 export function traceInChart(shown: TraceInChart): ChartOverlay {
   const { trace, parts, role, process } = shown;
   const step = shown.step ?? trace.steps.length;
@@ -422,7 +440,9 @@ export function traceInChart(shown: TraceInChart): ChartOverlay {
   };
 }
 
-/** Notes that say which processes take each arrow, and in which steps. A single process isn't named. */
+/**
+ * Notes that say which processes take each arrow, and in which steps. A single process isn't named.
+ */
 function arrowNotes(gone: readonly PartAlong[], ids: readonly string[]): Notes {
   const notes = new Map<string, readonly string[]>();
   for (const { kind, name, process, step } of gone) {

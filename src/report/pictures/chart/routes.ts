@@ -62,8 +62,8 @@ interface Routed extends Route {
 }
 
 /**
- * Routes lines with at most two bends, one after the other, each with a free place for its label. A line that finds
- * none goes first in the next round. Lines to the same state may merge.
+ * Routes lines with at most two bends, one after the other, each with a free place for its label. A
+ * line that finds none goes first in the next round. Lines to the same state may merge.
  *
  * @returns Undefined if there is too little room.
  *
@@ -275,7 +275,8 @@ function labelPlace(
       const fits = spare >= 16;
       // Only the label of a loop or a turn may be longer than its line.
       if (!fits && (index !== 1 || segments.length < 3 || cuts.length > 0)) return [];
-      // Labels stay near the start of vertical lines, so that those of lines from the same row are aligned.
+      // Labels stay near the start of vertical lines, so that those of lines from the same row are
+      // aligned.
       const first = axis === 'y' ? Math.min(spare / 2, 36) : spare / 2;
       const shifts = fits
         ? [first, spare / 2, spare / 4, (spare * 3) / 4, 10, spare - 10]
@@ -300,7 +301,10 @@ function labelPlace(
     );
 }
 
-/** The places of a label that begins at a point of a segment. It keeps farther from other lines than from its own. */
+/**
+ * The places of a label that begins at a point of a segment. It keeps farther from other lines than
+ * from its own.
+ */
 function placesAt({ label: { width, height }, canSplit }: Wire, segment: Box, start: number) {
   const place = (label: Box, align: number, zone: Box) => {
     return { label, align, zone, isSplit: label.height > height };
@@ -321,7 +325,9 @@ function placesAt({ label: { width, height }, canSplit }: Wire, segment: Box, st
   ];
 }
 
-/** The smallest box around two points. A horizontal or vertical segment is a box without thickness. */
+/**
+ * The smallest box around two points. A horizontal or vertical segment is a box without thickness.
+ */
 export function boxBetween(one: Point, other: Point): Box {
   return {
     x: Math.min(one.x, other.x),

@@ -32,10 +32,12 @@ export interface Placement {
 }
 
 /**
- * Lays out a small chart with its main path in one row, and each other state below those that lead to it. A layered
- * layout can't: it puts the target of every arrow in a later column, which makes a chart twice as wide.
+ * Lays out a small chart with its main path in one row, and each other state below those that lead
+ * to it. A layered layout can't: it puts the target of every arrow in a later column, which makes a
+ * chart twice as wide.
  *
- * The states get cells of a grid with room to spare, then the lines are routed, and then unused room is cut out.
+ * The states get cells of a grid with room to spare, then the lines are routed, and then unused
+ * room is cut out.
  *
  * @returns Undefined if the chart is too large or too tangled for this.
  */
@@ -63,7 +65,10 @@ export function rowPlacement(
   return best?.placement;
 }
 
-/** The maximum number of states for a row layout. Larger charts hardly ever fit, and trying takes longer than ELK. */
+/**
+ * The maximum number of states for a row layout. Larger charts hardly ever fit, and trying takes
+ * longer than ELK.
+ */
 const statesMax = 24;
 const linesMax = 28;
 
@@ -116,7 +121,10 @@ function chartOf(outline: ChartOutline, notes: Notes): Chart {
 /** The columns and rows that states take. */
 type Cells = ReadonlyMap<Node, Box>;
 
-/** Assigns grid cells to the children of a state: the main path in the first row and detours below it, or one region below the other. */
+/**
+ * Assigns grid cells to the children of a state: the main path in the first row and detours below
+ * it, or one region below the other.
+ */
 function cellsOf(node: Node, chart: Chart): Cells {
   const cells = new Map<Node, Box>();
   const blocks = new Map(node.children.map((child) => [child, cellsOf(child, chart)]));
@@ -152,7 +160,10 @@ function cellsOf(node: Node, chart: Chart): Cells {
   return cells.set(node, around([...cells.values(), { x: 0, y: 0, width: 1, height: 1 }]));
 }
 
-/** Estimates how long and crooked the lines are, if each runs down from its upper end and then sideways. */
+/**
+ * Estimates how long and crooked the lines are, if each runs down from its upper end and then
+ * sideways.
+ */
 function tangleOf(cells: Cells, { links }: Chart): number {
   const leaves = [...cells].flatMap(([node, cell]) => (isContainer(node) ? [] : [cell]));
   const nearest = (box: Box, to: Point): Point => ({
@@ -208,7 +219,10 @@ function gridOf(chart: Chart, cells: Cells, slack: number): Grid {
   return { boxes, anchors };
 }
 
-/** Places the columns or the rows, each as early as the states before it and the labels between them allow. */
+/**
+ * Places the columns or the rows, each as early as the states before it and the labels between them
+ * allow.
+ */
 function spansOf({ root, nodes, links }: Chart, cells: Cells, axis: Axis, slack: number) {
   const lineOf = (node: Node) => cells.get(node)![axis];
   const half = ({ words }: Node) => Math.ceil(words[sizeField[axis]] / 2);
@@ -284,7 +298,8 @@ function routed({ outline, root, nodes, links }: Chart, { boxes, anchors }: Grid
   const titleOf = (node: Node) => ({ ...boxOf(node), ...sizeOf([node.words]) });
   const fixed = [...frames.map(titleOf), ...dots.map(([, dot]) => dot)];
   const wires = links.map(({ from, to, ...link }): Wire => {
-    // Two lines between the same states, and the two ends of a loop, keep to both sides of the middle.
+    // Two lines between the same states, and the two ends of a loop, keep to both sides of the
+    // middle.
     const hasTwin = !link.isMain && links.some((one) => one.from === to && one.to === from);
     const aside = hasTwin ? 16 * Math.sign(boxOf(to).y - boxOf(from).y) : 0;
     const endAt = (node: Node, other: Node, loopSide: number) => {
@@ -343,7 +358,8 @@ function cornerOf({ x, y }: Point): Box {
 const gapsMax = { x: 18, y: 28 };
 
 /**
- * Narrows the empty strips of a picture. The order of all coordinates stays, so nothing new overlaps.
+ * Narrows the empty strips of a picture. The order of all coordinates stays, so nothing new
+ * overlaps.
  *
  * @param rigid - The areas that keep their size, besides labels.
  * @param bare - The root, if it has no frame. It then fills the picture.

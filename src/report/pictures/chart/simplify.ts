@@ -17,8 +17,9 @@ import {
 import { flowOf } from './main-path.ts';
 
 /**
- * The chart as it is drawn. It has names in place of code, and a transition that doesn't leave its state has no line, but is
- * written into the state. It also keeps what only the whole chart tells: its main path, and the order of alternatives.
+ * The chart as it is drawn. It has names in place of code, and a transition that doesn't leave its
+ * state has no line, but is written into the state. It also keeps what only the whole chart tells:
+ * its main path, and the order of alternatives.
  */
 export function drawnOutline(outline: DrawnOutline): DrawnOutline {
   if (outline.main !== undefined) return outline;
@@ -44,8 +45,8 @@ export function drawnOutline(outline: DrawnOutline): DrawnOutline {
 }
 
 /**
- * The chart with all its states and arrows, but without actions, descriptions and tags. An event of the only actor of a
- * state doesn't repeat its name.
+ * The chart with all its states and arrows, but without actions, descriptions and tags. An event of
+ * the only actor of a state doesn't repeat its name.
  */
 export function withShortLabels(outline: DrawnOutline): DrawnOutline {
   const { states, arrows } = outline;
@@ -75,8 +76,8 @@ export function hasDetails({ states, arrows }: ChartOutline): boolean {
 }
 
 /**
- * What is inside a state, as a chart of its own. Arrows that leave the state say where they lead. One that enters it is shown
- * if its target would otherwise look unreachable.
+ * What is inside a state, as a chart of its own. Arrows that leave the state say where they lead.
+ * One that enters it is shown if its target would otherwise look unreachable.
  */
 export function insideOf(whole: ChartOutline, path: string): DrawnOutline | undefined {
   const outline = drawnOutline(whole);
@@ -109,7 +110,10 @@ function isEntered(path: string, { states, arrows }: Pick<DrawnOutline, 'states'
   );
 }
 
-/** Converts an arrow from outside a state to an arrow of the state's frame. An arrow of an ancestor applies to every state inside, so it gets a line. Any other arrow becomes text in the frame. */
+/**
+ * Converts an arrow from outside a state to an arrow of the state's frame. An arrow of an ancestor
+ * applies to every state inside, so it gets a line. Any other arrow becomes text in the frame.
+ */
 function asEntry(arrow: DrawnArrow, path: string, outline: ChartOutline): DrawnArrow {
   const targets = arrow.targets.filter((target) => isWithin(target, path));
   const via = [`from ${arrow.source === '' ? outline.id : nameOf(arrow.source, path, outline)}`];
@@ -124,9 +128,10 @@ export function withoutLine(arrow: DrawnArrow, outline: ChartOutline): DrawnArro
 }
 
 /**
- * An overview in which some states are closed. An arrow that crosses the border of one starts or ends there, and names the
- * state inside. Those that lead out of it on the same event to the same state become one. Their alternatives, and all other
- * arrows of a closed state, are left to {@link insideOf}. The closed state lists their events.
+ * An overview in which some states are closed. An arrow that crosses the border of one starts or
+ * ends there, and names the state inside. Those that lead out of it on the same event to the same
+ * state become one. Their alternatives, and all other arrows of a closed state, are left to
+ * {@link insideOf}. The closed state lists their events.
  *
  * @param closed - The paths of states of which none is inside another.
  * @param notes - Arrows with a note keep their own labels.
@@ -174,7 +179,8 @@ export function withClosedStates(
       name: sharedName(group),
       source: shown(arrow.source),
       targets,
-      // An arrow with several targets has the same label on each of its lines, so the label says `enters` instead of `to`.
+      // An arrow with several targets has the same label on each of its lines, so the label says
+      // `enters` instead of `to`.
       via: [
         ...(arrow.via ?? []),
         ...inner('from', sources),
@@ -189,7 +195,10 @@ export function withClosedStates(
   return { ...outline, states, arrows, ...(mainPath && { mainPath }) };
 }
 
-/** The events that would vanish from the picture if a state were closed, apart from the results of its actors. */
+/**
+ * The events that would vanish from the picture if a state were closed, apart from the results of
+ * its actors.
+ */
 function eventsInside({ arrows }: DrawnOutline, path: string): readonly string[] {
   const isInside = (other: string) => other === path || isWithin(other, path);
   const own = arrows.filter(
@@ -215,12 +224,17 @@ function sharedGuard(arrows: readonly DrawnArrow[]): string {
   return guards.size > 1 ? '[various guards]' : [...guards][0]!;
 }
 
-/** Whether a transition leads to its own state without leaving it: only what is inside starts again. */
+/**
+ * Whether a transition leads to its own state without leaving it: only what is inside starts again.
+ */
 function restarts({ source, targets, reenters }: OutlineArrow): boolean {
   return !reenters && targets.length > 0 && targets.every((target) => target === source);
 }
 
-/** The name of an arrow's target: its key or, if another state has the same key, its path from the common ancestor of both ends. */
+/**
+ * The name of an arrow's target: its key or, if another state has the same key, its path from the
+ * common ancestor of both ends.
+ */
 function nameOf(path: string, source: string, { states }: ChartOutline): string {
   const key = states.find((state) => state.path === path)?.key ?? path;
   if (path === '' || states.filter((state) => state.key === key).length === 1) return key;

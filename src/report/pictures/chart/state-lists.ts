@@ -11,14 +11,19 @@ import { flowOf } from './main-path.ts';
 /** An event with fewer source states than this is drawn with a line from each state. */
 const sourcesMin = 3;
 
-/** An event with more source states than this always gets a list of states, even if its arrows only join branches. */
+/**
+ * An event with more source states than this always gets a list of states, even if its arrows only
+ * join branches.
+ */
 const confluenceMax = 4;
 
 /**
- * Draws an event that leads from many states to one as a single arrow, from a box that lists these states. An arrow from a
- * compound state to one of its children starts at a box "any state", instead of passing all others.
+ * Draws an event that leads from many states to one as a single arrow, from a box that lists these
+ * states. An arrow from a compound state to one of its children starts at a box "any state",
+ * instead of passing all others.
  *
- * Source: ITU-T Z.101, "Specification and Description Language", state lists; Z.103, the asterisk state.
+ * Source: ITU-T Z.101, "Specification and Description Language", state lists; Z.103, the asterisk
+ * state.
  */
 export function withStateLists(outline: DrawnOutline, notes: Notes): DrawnOutline {
   const states = new Map(outline.states.map((state) => [state.path, state]));
@@ -42,7 +47,8 @@ export function withStateLists(outline: DrawnOutline, notes: Notes): DrawnOutlin
       replaced.set(first, [{ ...first, source, via: [...(first.via ?? []), ...again] }]);
     } else if (group.length >= sourcesMin && !isConfluence(group, outline)) {
       const source = addBox(target, sourceNames(group, outline, notes));
-      // The shared arrow keeps its number among the alternatives only if that number is the same in every source state.
+      // The shared arrow keeps its number among the alternatives only if that number is the same in
+      // every source state.
       const isSamePlace = group.every(({ choice }) => choice?.place === first.choice?.place);
       const choice = { guard: first.choice!.guard, place: isSamePlace ? first.choice!.place : 0 };
       for (const arrow of group) replaced.set(arrow, []);
@@ -67,7 +73,10 @@ const emptyBox = {
   description: null,
 } as const;
 
-/** The arrows with the same label and the same target. One from the parent of its target is a group by itself. */
+/**
+ * The arrows with the same label and the same target. One from the parent of its target is a group
+ * by itself.
+ */
 function groupsIn({ states, arrows, main }: DrawnOutline): readonly (readonly DrawnArrow[])[] {
   const byPath = new Map(states.map((state) => [state.path, state]));
   const groups = new Map<string, DrawnArrow[]>();
@@ -89,7 +98,10 @@ function groupsIn({ states, arrows, main }: DrawnOutline): readonly (readonly Dr
   return [...groups.values()];
 }
 
-/** Whether the arrows merge a few branches that lead forward. Without their lines, the path through the chart would be disconnected. */
+/**
+ * Whether the arrows merge a few branches that lead forward. Without their lines, the path through
+ * the chart would be disconnected.
+ */
 function isConfluence(group: readonly DrawnArrow[], outline: DrawnOutline): boolean {
   if (group.length > confluenceMax) return false;
   const { places, straight } = flowOf(outline);
@@ -109,7 +121,10 @@ function isConfluence(group: readonly DrawnArrow[], outline: DrawnOutline): bool
   );
 }
 
-/** The lines in the box of a state list: each source state with its note, or a summary if nearly all states are sources. */
+/**
+ * The lines in the box of a state list: each source state with its note, or a summary if nearly all
+ * states are sources.
+ */
 function sourceNames(
   group: readonly DrawnArrow[],
   { states }: DrawnOutline,

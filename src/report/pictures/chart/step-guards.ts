@@ -1,4 +1,7 @@
-/** Words the condition of an arrow of an automaton, from the guards that its steps have passed and failed. */
+/**
+ * Words the condition of an arrow of an automaton, from the guards that its steps have passed and
+ * failed.
+ */
 import type { RoleStep } from '../../../check/coverage/explored-steps.ts';
 import {
   inlineFunction,
@@ -8,7 +11,10 @@ import {
 
 /** A guard, and its result in a step. */
 interface Test {
-  /** The name of the guard. The last alternative needs no guard, and then has the name of its transition. */
+  /**
+   * The name of the guard. The last alternative needs no guard, and then has the name of its
+   * transition.
+   */
   readonly guard: string;
   /** The text to show: the name of the guard, or the description of its transition. */
   readonly text: string;
@@ -22,7 +28,8 @@ export interface DrawnStep extends RoleStep {
 }
 
 /**
- * The condition under which an event leads to these steps, and not to `rivals`. Each of the steps meets it.
+ * The condition under which an event leads to these steps, and not to `rivals`. Each of the steps
+ * meets it.
  *
  * @param rivals - The steps from the same state on the same event that end elsewhere.
  * @returns Null if no guard decides.
@@ -54,14 +61,23 @@ export function conditionOf(
 }
 
 interface Setting {
-  /** The guard results of each rival, which is a step from the same state on the same event that ends elsewhere. */
+  /**
+   * The guard results of each rival, which is a step from the same state on the same event that
+   * ends elsewhere.
+   */
   readonly rivals: readonly (readonly Test[])[];
   readonly chart: ChartOutline;
-  /** Whether all steps begin in the same state of the chart, so that they have tried the same guards first. */
+  /**
+   * Whether all steps begin in the same state of the chart, so that they have tried the same guards
+   * first.
+   */
   readonly isOneState: boolean;
 }
 
-/** A small set of guard results that all of the steps share, and whether it rules out every step that ends elsewhere. */
+/**
+ * A small set of guard results that all of the steps share, and whether it rules out every step
+ * that ends elsewhere.
+ */
 function conjunctionOf(
   steps: readonly (readonly Test[])[],
   { rivals, chart, isOneState }: Setting,
@@ -88,14 +104,21 @@ function conjunctionOf(
   return { tests: [...common.filter((test) => chosen.has(test)), ...failed], decides };
 }
 
-/** Whether the opposite result of a guard makes the chart ignore the event. A search skips such steps, so there is no step to compare with. */
+/**
+ * Whether the opposite result of a guard makes the chart ignore the event. A search skips such
+ * steps, so there is no step to compare with.
+ */
 function hidesRival({ isTrue, transition }: Test, chart: ChartOutline): boolean {
   const { kind, targets, effects } = transition;
   if (!isTrue) return targets.length + effects.length === 0;
   return kind !== 'always' && targets.length > 0 && alternativesOf(transition, chart).length === 1;
 }
 
-/** Infers a guard that the steps have failed without recording it, as happens with an `always`, another region or a child state. If a rival step has passed all of their guards and one more, the steps must have failed that extra guard. */
+/**
+ * Infers a guard that the steps have failed without recording it, as happens with an `always`,
+ * another region or a child state. If a rival step has passed all of their guards and one more, the
+ * steps must have failed that extra guard.
+ */
 function impliedFailure(
   steps: readonly (readonly Test[])[],
   rival: readonly Test[],
@@ -106,14 +129,20 @@ function impliedFailure(
   return further && { ...further, isTrue: false };
 }
 
-/** What the descriptions of a step's transitions say that it does. Those that state a condition are left out. */
+/**
+ * What the descriptions of a step's transitions say that it does. Those that state a condition are
+ * left out.
+ */
 export function rulesOf({ transitions }: RoleStep, chart: ChartOutline): readonly string[] {
   return chart.arrows
     .filter((arrow) => transitions.includes(arrow.name) && !isChoice(arrow, chart))
     .flatMap(({ description }) => description ?? []);
 }
 
-/** The guards that a step has tried, in order: before each transition, the alternatives above it have failed. */
+/**
+ * The guards that a step has tried, in order: before each transition, the alternatives above it
+ * have failed.
+ */
 function testsIn({ transitions }: RoleStep, chart: ChartOutline): readonly Test[] {
   const tests = transitions.flatMap((name) => {
     const taken = chart.arrows.find((arrow) => arrow.name === name);
@@ -128,7 +157,8 @@ function testsIn({ transitions }: RoleStep, chart: ChartOutline): readonly Test[
 }
 
 /**
- * The guards of the next alternatives that lead to the same state. A small model may never need them.
+ * The guards of the next alternatives that lead to the same state. A small model may never need
+ * them.
  *
  * @returns Null if one of them has no guard.
  */
@@ -148,7 +178,10 @@ function alternativesOf(transition: OutlineArrow, chart: ChartOutline): readonly
   );
 }
 
-/** Whether the description of a transition says when it is taken. Without alternatives, it says what the transition does. */
+/**
+ * Whether the description of a transition says when it is taken. Without alternatives, it says what
+ * the transition does.
+ */
 function isChoice(transition: OutlineArrow, chart: ChartOutline): boolean {
   const { kind, guard } = transition;
   return (kind === 'always' && guard !== null) || alternativesOf(transition, chart).length > 1;
@@ -170,7 +203,10 @@ function testOf(transition: OutlineArrow, isTrue: boolean, chart: ChartOutline):
   return { guard: isUnnamed ? name : (written ?? name), text, isTrue, transition };
 }
 
-/** The guard of a step that stays in its state: the first one that it has passed, after those that would have ignored the event. */
+/**
+ * The guard of a step that stays in its state: the first one that it has passed, after those that
+ * would have ignored the event.
+ */
 export function guardOfStay(step: RoleStep, chart: ChartOutline): string | null {
   const tests = testsIn(step, chart);
   const passed = tests.find(({ isTrue }) => isTrue);
@@ -180,7 +216,10 @@ export function guardOfStay(step: RoleStep, chart: ChartOutline): string | null 
   return shown.length === 0 ? null : joined(shown, 'and');
 }
 
-/** The most informative guard that a step has passed: the last guard that a rival step hasn't passed or, without rivals, the first guard that leads to a state. */
+/**
+ * The most informative guard that a step has passed: the last guard that a rival step hasn't passed
+ * or, without rivals, the first guard that leads to a state.
+ */
 function mainTest(tests: readonly Test[], rivals: readonly (readonly Test[])[]): Test | undefined {
   const passed = tests.filter(({ isTrue }) => isTrue);
   if (rivals.length === 0) return passed.find(({ transition }) => transition.targets.length > 0);
@@ -191,7 +230,10 @@ function resultOf({ guard }: Test, tests: readonly Test[]): boolean | undefined 
   return tests.find((test) => test.guard === guard)?.isTrue;
 }
 
-/** Whether another step had the opposite result. A step that ends without an `always` doesn't list its failed guard. */
+/**
+ * Whether another step had the opposite result. A step that ends without an `always` doesn't list
+ * its failed guard.
+ */
 function excludes(test: Test, other: readonly Test[]): boolean {
   const result = resultOf(test, other);
   if (result !== undefined) return result !== test.isTrue;

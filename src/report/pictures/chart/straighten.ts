@@ -10,12 +10,15 @@ interface End {
   readonly point: Point;
 }
 
-/** The maximum size of a box with fixed ports. A box that would have to be larger keeps the line ends that ELK chooses. */
+/**
+ * The maximum size of a box with fixed ports. A box that would have to be larger keeps the line
+ * ends that ELK chooses.
+ */
 const sizeMax = 240;
 
 /**
- * Pins the lines of the main path to the middle of their boxes, so that they form one straight line. ELK spreads
- * the ends of all lines evenly over a side, which shifts the path at each state.
+ * Pins the lines of the main path to the middle of their boxes, so that they form one straight
+ * line. ELK spreads the ends of all lines evenly over a side, which shifts the path at each state.
  *
  * @param placed - A layout of the graph. The other ends keep the order that they have there.
  */

@@ -32,8 +32,10 @@ export interface ChartPage extends ChartScope {
  * @param first - The part to begin with.
  * @param family - All charts, by name.
  * @param overlay - What is known of the first chart.
- * @returns The first part, then the others: closed states right after their overview, machines in the order in which they are named.
- * @throws FaultlineError `FL601` for a first chart that is too large for a picture. The others are left out.
+ * @returns The first part, then the others: closed states right after their overview, machines in
+ *   the order in which they are named.
+ * @throws FaultlineError `FL601` for a first chart that is too large for a picture. The others are
+ *   left out.
  *
  * Cost: one layout for each picture, of at most 50 machines.
  */
@@ -83,7 +85,10 @@ export async function chartPages(
 
 const machinesMax = 50;
 
-/** Lays out a chart and the states that its picture closes, without the machines that it runs. See {@link chartPages}. */
+/**
+ * Lays out a chart and the states that its picture closes, without the machines that it runs. See
+ * {@link chartPages}.
+ */
 export function outlinePages(
   outline: ChartOutline,
   engine: LayoutEngine,
@@ -109,8 +114,8 @@ function keyOf({ chart, inside }: ChartScope): string {
 const headHeight = 28;
 
 /**
- * Draws all pages in one picture. It shows the first chart, with its closed states below it. The names of other pages are
- * links that show them instead, in a browser that opens the file.
+ * Draws all pages in one picture. It shows the first chart, with its closed states below it. The
+ * names of other pages are links that show them instead, in a browser that opens the file.
  *
  * Source: W3C, "Scalable Vector Graphics (SVG) 2", section 16.3, "Linking into SVG content".
  */
@@ -172,7 +177,8 @@ function view(
   y: number,
 ): readonly SvgElement[] {
   const id = viewOf(page);
-  // The picture must have the aspect ratio of the page, or parts of the neighboring pages would show.
+  // The picture must have the aspect ratio of the page, or parts of the neighboring pages would
+  // show.
   const size = [
     `width: min(100vw, 100vh * ${width / height}, ${width}px)`,
     `height: min(100vh, 100vw * ${height / width}, ${height}px)`,

@@ -1,7 +1,10 @@
 /** The hue of each name. The keys are in lower case. */
 export type NameHues = ReadonlyMap<string, number>;
 
-/** Splits a sentence at these names. A name may have several words, and a capital at the start of a sentence. */
+/**
+ * Splits a sentence at these names. A name may have several words, and a capital at the start of a
+ * sentence.
+ */
 export function splitAtNames(
   sentence: string,
   hues: NameHues,

@@ -19,13 +19,19 @@ interface Obstacle extends Box {
 
 type Segment = readonly [Point, Point];
 
-/** The sides of a partition that a process is on, counted from 1. A process on two sides can reach both. */
+/**
+ * The sides of a partition that a process is on, counted from 1. A process on two sides can reach
+ * both.
+ */
 export function partitionSides(partition: Partition | undefined, id: string): readonly number[] {
   if (partition === undefined) return [];
   return partition.groups.flatMap((group, index) => (group.includes(id) ? [index + 1] : []));
 }
 
-/** The lines that show a partition: one straight line if there is room, or else the borders between the areas around the processes. */
+/**
+ * The lines that show a partition: one straight line if there is room, or else the borders between
+ * the areas around the processes.
+ */
 export function cracksOf(
   partition: Partition | undefined,
   things: readonly Obstacle[],
@@ -39,7 +45,10 @@ export function cracksOf(
   return lines.map((line) => ({ points: jagged(line, depth), oneWay: partition.oneWay }));
 }
 
-/** The straight line between the two sides of a partition that keeps farthest from all shapes. Nearly vertical lines are preferred. */
+/**
+ * The straight line between the two sides of a partition that keeps farthest from all shapes.
+ * Nearly vertical lines are preferred.
+ */
 function straightCut({ groups }: Partition, things: readonly Obstacle[], plate: Dimensions) {
   const [some = [], others = [], ...more] = groups;
   const isShared = some.some((id) => others.includes(id));
@@ -69,7 +78,10 @@ function straightCut({ groups }: Partition, things: readonly Obstacle[], plate: 
   return best?.line;
 }
 
-/** The edges of a Voronoi diagram between separated processes. Cost: cubic in the number of processes. */
+/**
+ * The edges of a Voronoi diagram between separated processes. Cost: cubic in the number of
+ * processes.
+ */
 function borders(partition: Partition, things: readonly Obstacle[], plate: Dimensions): Segment[] {
   return things.flatMap((one, index) =>
     things.slice(index + 1).flatMap((other) => {
@@ -164,7 +176,10 @@ export function jagged(line: readonly Point[], depth = 1): readonly Point[] {
   return points;
 }
 
-/** The point where the straight line between two points first crosses the line of a partition. Undefined if it crosses none. */
+/**
+ * The point where the straight line between two points first crosses the line of a partition.
+ * Undefined if it crosses none.
+ */
 export function crackBetween(cracks: readonly Crack[], from: Point, to: Point): Point | undefined {
   const parts = cracks.flatMap(({ points }) =>
     points.slice(1).flatMap((b, index) => {
@@ -193,7 +208,10 @@ export function splitOf(
   return other === undefined && crack?.oneWay === false && isThrough ? crack : undefined;
 }
 
-/** Draws the plate, which is the background of the picture. A partition from top to bottom breaks it into halves, and the right half is drawn lower. */
+/**
+ * Draws the plate, which is the background of the picture. A partition from top to bottom breaks it
+ * into halves, and the right half is drawn lower.
+ */
 export function plateElement(cracks: readonly Crack[], plate: Dimensions): SvgElement {
   const width = Math.floor(plate.width) - 0.5;
   const height = Math.floor(plate.height) - 0.5;
@@ -211,7 +229,9 @@ export function plateElement(cracks: readonly Crack[], plate: Dimensions): SvgEl
   return element('path', { class: 'ground', d: left + right });
 }
 
-/** A crack, which is widest in its middle. One that lets messages pass in one direction is dashed. */
+/**
+ * A crack, which is widest in its middle. One that lets messages pass in one direction is dashed.
+ */
 export function crackElement({ points, oneWay }: Crack, widthMax = 8): SvgElement {
   const d = `M${points.map(pathPoint).join('L')}`;
   if (oneWay) return element('path', { class: 'wall one-way', d });

@@ -47,7 +47,10 @@ export interface OwnedCell extends Point {
 
 type Cell = DrawnCells['items'][number];
 
-/** Draws a cell, such as a log entry: solid if it is settled, or else dashed. An entry that it has overwritten is shown struck out. */
+/**
+ * Draws a cell, such as a log entry: solid if it is settled, or else dashed. An entry that it has
+ * overwritten is shown struck out.
+ */
 export function cellElement(cell: Cell, box: Box, size: number): SvgElement {
   const { hue, isSettled } = cell;
   const face = { size, bold: true };
@@ -149,7 +152,10 @@ export function cellsPiece(
   return { kind: '', width: whole, height: height + (isBelow ? 19 : 0), content, owned };
 }
 
-/** An arrow to the cell that a cell watches: straight to a neighbor, else above the cells in between. */
+/**
+ * An arrow to the cell that a cell watches: straight to a neighbor, else above the cells in
+ * between.
+ */
 function watchElement(from: Box, to: Box, gap: number): SvgElement {
   const way = Math.sign(to.x - from.x);
   const start = from.x + from.width / 2;
@@ -211,7 +217,10 @@ function valuePiece(value: DrawnValue, widthMax: number, style: ValueStyle): Pie
   return { kind: isLost ? 'datum lost' : 'datum', width, height, content };
 }
 
-/** Shortens a value to fit: first the font gets smaller, then the note is dropped, and then the end is cut off. */
+/**
+ * Shortens a value to fit: first the font gets smaller, then the note is dropped, and then the end
+ * is cut off.
+ */
 function valueTexts({ text, note }: DrawnValue, room: number) {
   const noted = note === '' ? 0 : spanOf(note, typefaces.strong) + 10;
   const face = spanOf(text, typefaces.value) + noted <= room ? typefaces.value : typefaces.code;

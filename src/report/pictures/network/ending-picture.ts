@@ -6,8 +6,8 @@ import type { DrawingArea } from './network-layout.ts';
 import { inFlightPicture } from './network-picture.ts';
 
 /**
- * Draws a close-up of the last state of an ending that a lesson compares. It leaves out the messages in flight, and the
- * tags that name harm, because the heading of the picture does that.
+ * Draws a close-up of the last state of an ending that a lesson compares. It leaves out the
+ * messages in flight, and the tags that name harm, because the heading of the picture does that.
  */
 export function endingPicture(ending: FollowedEnding, room: DrawingArea): Picture {
   const { end, shows, title } = ending;

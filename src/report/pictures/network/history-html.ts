@@ -15,15 +15,16 @@ const style = `#calls { margin-bottom: 16px; padding: 12px 16px; border: 1px sol
 #calls span.wrong { border: 2px solid var(--fault); font-weight: 650 }`;
 
 /**
- * Draws each call as an interval from its start to its answer, with a row for each client and time running to the right.
- * A call without an answer is open to the right. Empty if there are no calls.
+ * Draws each call as an interval from its start to its answer, with a row for each client and time
+ * running to the right. A call without an answer is open to the right. Empty if there are no calls.
  *
  * Source: the visualizer of Athalye's Porcupine.
  */
 export function historyHtml(calls: readonly CallInterval[]): string {
   if (calls.length === 0) return '';
   const end = Math.max(...calls.map(({ called, answered = called }) => answered.index));
-  // An abandoned call and a second answer overlap other calls of their client, so each has a row of its own.
+  // An abandoned call and a second answer overlap other calls of their client, so each has a row of
+  // its own.
   const hasOwnRow = ({ status }: CallInterval) => ['abandoned', 'secondAnswer'].includes(status);
   const rows = [...new Set(calls.map(({ client }) => client))].flatMap((client) => {
     const own = calls.filter((one) => one.client === client);

@@ -29,7 +29,10 @@ import {
 } from './pieces.ts';
 import type { DrawnLink, DrawnLoop } from './process-look.ts';
 
-/** The point where a line from the center of a process to another point is clear of its shape and notes, plus a gap. */
+/**
+ * The point where a line from the center of a process to another point is clear of its shape and
+ * notes, plus a gap.
+ */
 export function edgeOf(thing: PlacedProcess, towards: Point, gap = 3): Point {
   const center = centerOf(thing);
   const far = apart(center, towards);
@@ -46,7 +49,10 @@ export function edgeOf(thing: PlacedProcess, towards: Point, gap = 3): Point {
   return between(center, towards, Math.min(1, Math.max(own, ...notes)));
 }
 
-/** The links between things, and the lines from cells to their owners. Their labels take space on the plate. */
+/**
+ * The links between things, and the lines from cells to their owners. Their labels take space on
+ * the plate.
+ */
 export function linkElements(
   links: readonly DrawnLink[],
   things: readonly PlacedProcess[],
@@ -78,7 +84,10 @@ function lineKind(hue: number, isDotted: boolean): string {
   return `tie s${hue}${isDotted ? ' dotted' : ''}`;
 }
 
-/** The line between a single process and one of several peers. It has one corner if there is room, and is straight otherwise. */
+/**
+ * The line between a single process and one of several peers. It has one corner if there is room,
+ * and is straight otherwise.
+ */
 export function lineBetween(
   from: PlacedProcess,
   to: PlacedProcess,
@@ -102,7 +111,10 @@ export function lineBetween(
   return crosses(line, others) ? straight : line;
 }
 
-/** A line from one row or column to the next. It has a step in its middle, unless the two things face each other. */
+/**
+ * A line from one row or column to the next. It has a step in its middle, unless the two things
+ * face each other.
+ */
 function stepped(from: PlacedProcess, to: PlacedProcess, kind: ProcessLayout['kind']): Point[] {
   const a = centerOf(from);
   const b = centerOf(to);
@@ -154,7 +166,10 @@ function linkElement(link: DrawnLink, line: readonly Point[], surface: Surface):
   ]);
 }
 
-/** Draws faint lines between processes that communicate, except where a link or a partition is drawn. */
+/**
+ * Draws faint lines between processes that communicate, except where a link or a partition is
+ * drawn.
+ */
 export function networkElement({
   things,
   links,
@@ -188,7 +203,10 @@ export function networkElement({
   return element('path', { class: 'orbit', d: lines.join('') });
 }
 
-/** Draws loops around quorums. A loop never encloses a non-member: it has a part for each run of adjacent members, joined by arcs. */
+/**
+ * Draws loops around quorums. A loop never encloses a non-member: it has a part for each run of
+ * adjacent members, joined by arcs.
+ */
 export function loopElements(
   loops: readonly DrawnLoop[],
   things: readonly (Box & Pick<PlacedProcess, 'id' | 'shape'>)[],

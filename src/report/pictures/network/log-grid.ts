@@ -6,7 +6,10 @@ import { cutTo, iconAt, moveTo, spanOf, textAt, typefaces } from './pieces.ts';
 import type { Dimensions, Piece } from './pieces.ts';
 import type { DrawnCells, DrawnThing } from './process-look.ts';
 
-/** The log of a process, if it can be aligned with other logs in a grid. A group of replicas draws its log inside its own shape. */
+/**
+ * The log of a process, if it can be aligned with other logs in a grid. A group of replicas draws
+ * its log inside its own shape.
+ */
 export function logOf({ cells, leader }: DrawnThing): DrawnCells | undefined {
   return leader === undefined ? cells.find(({ kind }) => kind === 'log') : undefined;
 }
@@ -28,8 +31,9 @@ const top = 50;
 const crackHeight = 14;
 
 /**
- * The logs of peers, aligned by entry, with a title and a legend. A partition cracks the grid. Of long logs, it shows the
- * end. The grid is as high as it needs to be, which is more than its room only if its rows would be unreadable.
+ * The logs of peers, aligned by entry, with a title and a legend. A partition cracks the grid. Of
+ * long logs, it shows the end. The grid is as high as it needs to be, which is more than its room
+ * only if its rows would be unreadable.
  */
 export function logGrid(peers: readonly DrawnThing[], room: GridRoom): Piece {
   const { width, partition } = room;

@@ -99,9 +99,15 @@ export function pointOn({ start, bend, end }: Way, part: number): Point {
 
 /** The dot of a message. Messages without room for dots of their own share a dot. */
 export interface PlacedEnvelope extends Box, DrawnMessage {
-  /** The indices of the dot's messages among those in flight. Empty for a message that is no longer in flight. */
+  /**
+   * The indices of the dot's messages among those in flight. Empty for a message that is no longer
+   * in flight.
+   */
   readonly messages: readonly number[];
-  /** The type of the message. It labels the dot if the message has no phrase, or if the picture has many messages. */
+  /**
+   * The type of the message. It labels the dot if the message has no phrase, or if the picture has
+   * many messages.
+   */
   readonly text: string;
   readonly way: Way;
   /** The previous position of the dot. Its tail points there. */
@@ -110,7 +116,10 @@ export interface PlacedEnvelope extends Box, DrawnMessage {
 
 const dotSize = { width: 26, height: 26 };
 
-/** Finds a free place for the dot of a message: on its route or, if the route is blocked, where it bounces to. */
+/**
+ * Finds a free place for the dot of a message: on its route or, if the route is blocked, where it
+ * bounces to.
+ */
 export function placeDot(
   way: Way,
   surface: Surface,
@@ -134,7 +143,8 @@ export function placeDot(
   const free = takeFree(surface, boxes);
   const behind = spots[boxes.indexOf(free as Box)]?.behind ?? (way.isBlocked ? end : start);
   if (free !== undefined) return { ...free, way, behind };
-  // If there is no room for a touch target, look for room for the dot alone, so that it stays on its route.
+  // If there is no room for a touch target, look for room for the dot alone, so that it stays on
+  // its route.
   if (size.width > dotSize.width) {
     const small = placeDot(way, surface);
     return { ...small, ...boxAround(centerOf(small), size) };
@@ -187,7 +197,10 @@ interface Flight {
   readonly labeled?: 'phrase' | 'type' | undefined;
 }
 
-/** A message with its labels. It is drawn where it ends up; custom properties lead back to its start. */
+/**
+ * A message with its labels. It is drawn where it ends up; custom properties lead back to its
+ * start.
+ */
 export function flightElement(
   placed: PlacedEnvelope,
   surface: Surface,
@@ -222,7 +235,10 @@ export function flightElement(
   ]);
 }
 
-/** The phrase of a message, or else its type, if possible where it crosses no line. Equal messages get equal words. */
+/**
+ * The phrase of a message, or else its type, if possible where it crosses no line. Equal messages
+ * get equal words.
+ */
 export function labelBeside(placed: PlacedEnvelope, surface: Surface, phrase?: string) {
   const type = textPiece(cutTo(placed.text, 190, typefaces.code), typefaces.code, 'soft');
   const labels = phrase ? [170, 120, 96, 72].map((width) => labelPiece(phrase, width)) : [type];

@@ -178,7 +178,10 @@ function sidePiece(count: string, says: string): Piece {
   return { kind: '', width: x + spanOf(`· ${says}`, typefaces.small), height: 16, content };
 }
 
-/** The maximum numbers of message dots for each kind of label. Above `phrase`, labels show only types. Above `type`, only moving dots have labels. */
+/**
+ * The maximum numbers of message dots for each kind of label. Above `phrase`, labels show only
+ * types. Above `type`, only moving dots have labels.
+ */
 const labelsMax = { phrase: 4, type: 8 };
 
 /** Draws the messages and their routes, for the current phase of the step's animation. */
@@ -287,7 +290,10 @@ function bouncingMessage({ step, details: { ignored } }: InFlightPicture): Envel
   return step.state.messages.find((message) => fitsLabel(ignored.message, channelText(message)));
 }
 
-/** Draws the tags for input and output of the system: the request or timeout that causes a step, or a user's words. */
+/**
+ * Draws the tags for input and output of the system: the request or timeout that causes a step, or
+ * a user's words.
+ */
 function wordElements(picture: InFlightPicture, surface: Surface): readonly SvgElement[] {
   const { processes, step, looks } = picture;
   const { beat, words, isRunning } = picture.details;

@@ -19,9 +19,15 @@ export interface FrameOptions {
   readonly room?: DrawingArea | undefined;
   /** Returns the looks after a step. By default, the looks that the protocol declares. */
   readonly looksAt?: ((step: Step) => StateLooks) | undefined;
-  /** Where the logs of peers are: in a grid beside the plate, next to each process (the default), or elsewhere. */
+  /**
+   * Where the logs of peers are: in a grid beside the plate, next to each process (the default), or
+   * elsewhere.
+   */
   readonly logs?: 'grid' | 'beside' | 'elsewhere' | undefined;
-  /** All steps that will be pictured, if they are known. Then everything has exactly the room that it needs. */
+  /**
+   * All steps that will be pictured, if they are known. Then everything has exactly the room that
+   * it needs.
+   */
   readonly run?: readonly Step[] | undefined;
   /** The ids of the things to draw, for a close-up. All by default. */
   readonly only?: readonly string[] | undefined;
@@ -38,11 +44,15 @@ interface Frame {
 
 const usualArea: DrawingArea = { width: 768, height: 480, isTouched: false };
 
-/** Caches the frames of each run or model, because a frame takes longer to compute than the rest of a picture. */
+/**
+ * Caches the frames of each run or model, because a frame takes longer to compute than the rest of
+ * a picture.
+ */
 const frames = new WeakMap<object, Map<string, Frame>>();
 
 /**
- * Finds fixed positions at which the processes have room for everything that they show during a run.
+ * Finds fixed positions at which the processes have room for everything that they show during a
+ * run.
  *
  * @param isOutgrown - Whether the step needs more room than was foreseen.
  */
@@ -83,7 +93,10 @@ export function frameOf(step: Step, options: FrameOptions, isOutgrown = false): 
   return frame;
 }
 
-/** The pairs that some messages and links join. If one process talks to the only one of a role, so may its peers. */
+/**
+ * The pairs that some messages and links join. If one process talks to the only one of a role, so
+ * may its peers.
+ */
 function partnersOf(
   things: readonly DrawnThing[],
   pairs: readonly { readonly from: string; readonly to: string }[],
@@ -97,12 +110,17 @@ function partnersOf(
   return new Set(pairs.flatMap(({ from, to }) => [...joined(from, to), ...joined(to, from)]));
 }
 
-/** Whether the processes are drawn as discs on a ring. Their notes then point outward, and need no reserved room. */
+/**
+ * Whether the processes are drawn as discs on a ring. Their notes then point outward, and need no
+ * reserved room.
+ */
 function isRing(things: readonly DrawnThing[]): boolean {
   return things.length > 2 && things.every(({ shape }) => shape === 'disc');
 }
 
-/** Sample steps from which to estimate the room for each process, if the run isn't known in advance. */
+/**
+ * Sample steps from which to estimate the room for each process, if the run isn't known in advance.
+ */
 function laterSteps(
   step: Step,
   first: readonly DrawnThing[],
@@ -126,7 +144,8 @@ function membersOf(
     const own = peers.map((peer) => ({ ...peer, id: thing.id, name: thing.name, hue: 0 }));
     const badge = thing.badge ?? { text: 'term 10', hue: 0 };
     const later = [...new Map(own.map((one) => [JSON.stringify(one), one])).values()];
-    // Only clients reserve room for the ice that shows a pause. Processes on a ring have that room anyway.
+    // Only clients reserve room for the ice that shows a pause. Processes on a ring have that room
+    // anyway.
     const isClient = thing.shape === 'tile' && first.some(({ role }) => role !== thing.role);
     return [
       thing,
@@ -140,7 +159,10 @@ function membersOf(
 /** The least width of a picture, in pixels, that has the grid of logs beside its plate. */
 export const gridBesideFrom = 800;
 
-/** @param rows - The number of logs in the grid, which is beside the processes or, without room, below it. */
+/**
+ * @param rows - The number of logs in the grid, which is beside the processes or, without room,
+ *   below it.
+ */
 function framed(members: Parameters<typeof processLayout>[0], room: DrawingArea, rows: number) {
   const isBeside = rows > 0 && room.width >= gridBesideFrom;
   const width = isBeside ? Math.max(530, Math.round(room.width * 0.62)) : room.width;
@@ -157,7 +179,10 @@ function framed(members: Parameters<typeof processLayout>[0], room: DrawingArea,
 
 const sampleLength = 30;
 
-/** A run without faults, from which to estimate how large the shapes of a model get. It has its own stepper, so that it doesn't affect the user's run. */
+/**
+ * A run without faults, from which to estimate how large the shapes of a model get. It has its own
+ * stepper, so that it doesn't affect the user's run.
+ */
 const sampleRun = memoize((model: Model): readonly Step[] => {
   let step = selectedNode(begin(new ModelStepper(model)));
   for (let count = 0; count < sampleLength; count += 1) {
@@ -172,7 +197,10 @@ const sampleRun = memoize((model: Model): readonly Step[] => {
   return step.path;
 });
 
-/** Prepares processes for drawing: removes the logs that are drawn elsewhere, and adds the running timers of roles without looks. */
+/**
+ * Prepares processes for drawing: removes the logs that are drawn elsewhere, and adds the running
+ * timers of roles without looks.
+ */
 export function shownThings(
   { state, model }: Step,
   things: readonly DrawnThing[],

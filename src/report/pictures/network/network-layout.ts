@@ -13,7 +13,10 @@ export interface DrawingArea {
   readonly isTouched: boolean;
 }
 
-/** A process or resource to place, as it looks at different times. The first entry is its initial look. */
+/**
+ * A process or resource to place, as it looks at different times. The first entry is its initial
+ * look.
+ */
 type Member = readonly [ShownThing, ...ShownThing[]];
 
 /** The center of a process or resource in the picture, and the space that it has there. */
@@ -49,8 +52,9 @@ interface Plan extends Dimensions {
 type Band = readonly number[];
 
 /**
- * Places things as large as they fit into an area. Peers stand on a ring. Several roles have a column or a row each, so
- * that most messages go between neighbors. If nothing fits, the picture is taller than the area.
+ * Places things as large as they fit into an area. Peers stand on a ring. Several roles have a
+ * column or a row each, so that most messages go between neighbors. If nothing fits, the picture is
+ * taller than the area.
  */
 export function processLayout(members: readonly Member[], area: DrawingArea): ProcessLayout {
   const isCompact = area.width < compactBelow;
@@ -107,7 +111,10 @@ function waysFor(
   return hasFile || members.length < 3 ? [inColumns, inRows] : [inRows, inColumns];
 }
 
-/** Groups the processes by role into at most three rows or columns. Undefined if they belong on a ring. */
+/**
+ * Groups the processes by role into at most three rows or columns. Undefined if they belong on a
+ * ring.
+ */
 function bandsOf(members: readonly Member[]): readonly Band[] | undefined {
   const starts = members.map(([start]) => start);
   if (starts.length < 3) return starts.map((_, index) => [index]);
@@ -116,7 +123,8 @@ function bandsOf(members: readonly Member[]): readonly Band[] | undefined {
   const logs = peersWithLogs(starts).length;
   if (roles.length === 1) return undefined;
   const [store, other] = [...starts.keys()].filter((index) => starts[index]?.shape === 'drum');
-  // A small system with a single store: the store gets its own row or column, and all others share the second.
+  // A small system with a single store: the store gets its own row or column, and all others share
+  // the second.
   if (store !== undefined && other === undefined && !hasFile && logs === 0 && starts.length < 6) {
     return [[store], [...starts.keys()].filter((index) => index !== store)];
   }
@@ -160,7 +168,10 @@ function isOfDiscs(band: Band = [], starts: readonly ShownThing[]): boolean {
   return band.length > 2 && band.every((index) => starts[index]?.shape === 'disc');
 }
 
-/** The slot for the largest shape that a process has during a run, and the space that the process then needs around its center. */
+/**
+ * The slot for the largest shape that a process has during a run, and the space that the process
+ * then needs around its center.
+ */
 interface Fit {
   readonly slot: Slot;
   readonly reach: Box;
@@ -188,7 +199,10 @@ function fitIn(member: Member, slot: Slot): Fit {
 
 type Placing = Omit<ProcessLayout, 'scale'> | undefined;
 
-/** The start positions of items with these lengths, spread over `room` with gaps of at most `gapMax`. */
+/**
+ * The start positions of items with these lengths, spread over `room` with gaps of at most
+ * `gapMax`.
+ */
 function spread(lengths: readonly number[], room: number, gapMax: number) {
   const free = lengths.reduce((left, length) => left - length, room);
   // Part of the free space is left as a margin at both ends.
@@ -289,7 +303,10 @@ function inColumns(plan: Plan, bands: readonly Band[]): Placing {
   return { kind: 'columns', width, height, seats };
 }
 
-/** Places the second group of processes on a ring, and the first group to its left or, on a phone, above it. */
+/**
+ * Places the second group of processes on a ring, and the first group to its left or, on a phone,
+ * above it.
+ */
 function besideRing(plan: Plan, bands: readonly Band[]): Placing {
   const { members, width, height, isCompact } = plan;
   const others = bands.slice(0, -1);
@@ -316,7 +333,10 @@ function besideRing(plan: Plan, bands: readonly Band[]): Placing {
   return undefined;
 }
 
-/** Places the processes on the roundest ring on which no shapes touch. The narrowest ring is two columns. */
+/**
+ * Places the processes on the roundest ring on which no shapes touch. The narrowest ring is two
+ * columns.
+ */
 function onRing(plan: Plan): Placing {
   const { members, width, height, margin, isCompact } = plan;
   const hasDiscs = members.every(([start]) => start.shape === 'disc');
@@ -373,9 +393,11 @@ function sideAt(cos: number, sin: number, isCompact: boolean): NoteSide {
 }
 
 /**
- * The largest radius at which the shapes on a ring fit into `room`, and the offset of the ring's center from the middle.
+ * The largest radius at which the shapes on a ring fit into `room`, and the offset of the ring's
+ * center from the middle.
  *
- * @param things - For each shape: its position from -1 to 1, where it starts relative to that position, and its length.
+ * @param things - For each shape: its position from -1 to 1, where it starts relative to that
+ *   position, and its length.
  */
 function fit(things: readonly (readonly [number, number, number])[], room: number, most: number) {
   const limits = things.flatMap(([one, start]) =>

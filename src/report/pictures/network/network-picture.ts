@@ -40,21 +40,28 @@ export interface InFlightDetails extends FrameOptions {
   readonly violated?: readonly string[] | undefined;
   /** The part of the step that is playing. By default, time stands still after the step. */
   readonly beat?: Beat | undefined;
-  /** Whether time passes. Then labels have only the types of messages, and those that bounce fade. */
+  /**
+   * Whether time passes. Then labels have only the types of messages, and those that bounce fade.
+   */
   readonly isRunning?: boolean | undefined;
   /** Whether messages go without labels, as in a figure that runs by itself. */
   readonly isUnlabeled?: boolean | undefined;
   readonly words?: UserWords | undefined;
   /** Whether a corner of the plate has the last reply to the client, who is no process. */
   readonly showsReply?: boolean | undefined;
-  /** A message in flight that its receiver ignores, as in {@link channelText}, and why. It bounces off. */
+  /**
+   * A message in flight that its receiver ignores, as in {@link channelText}, and why. It bounces
+   * off.
+   */
   readonly ignored?: { readonly message: string; readonly reason: string } | undefined;
 }
 
 /** A process or a resource with the box of its shape. */
 export interface PlacedProcess extends ShownThing, Box {
   readonly center: Point;
-  /** The boxes of the shape, including its surroundings such as a ring, and of each of its notes. */
+  /**
+   * The boxes of the shape, including its surroundings such as a ring, and of each of its notes.
+   */
   readonly boxes: readonly Box[];
   readonly owned: readonly OwnedCell[];
   /** The SVG elements of the process, with its center at the origin. */
@@ -96,7 +103,10 @@ export interface InFlightPicture extends Dimensions, Terrain, Omit<Drawing, 'thi
   readonly grid: { readonly piece: Piece; readonly box: Box } | undefined;
 }
 
-/** Computes the positions of everything in the picture of a step. While the step's message travels, the picture shows the state before the step. */
+/**
+ * Computes the positions of everything in the picture of a step. While the step's message travels,
+ * the picture shows the state before the step.
+ */
 export function inFlightPicture(step: Step, details: InFlightDetails = {}): InFlightPicture {
   const { looksAt = ({ looks }) => looks, omittedAt, violated = [], beat } = details;
   const shown = beat === 'cause' ? (step.before ?? step) : step;
@@ -159,7 +169,8 @@ export function inFlightPicture(step: Step, details: InFlightDetails = {}): InFl
 }
 
 /**
- * Places the links, loops and tags for harm, before any messages. The tags get the first choice of a place.
+ * Places the links, loops and tags for harm, before any messages. The tags get the first choice of
+ * a place.
  *
  * @param step - The step whose refusal is drawn instead of a link.
  */
@@ -240,7 +251,10 @@ function gridPiece(things: Drawing['things'], box: Dimensions, partition?: Parti
   return logGrid(peersWithLogs(things), { width, height, partition });
 }
 
-/** Draws a process or resource at its position in the layout. It is only moved if it would stick out of the picture. */
+/**
+ * Draws a process or resource at its position in the layout. It is only moved if it would stick out
+ * of the picture.
+ */
 function placedAt(
   thing: ShownThing,
   seat: ProcessLayout['seats'][number],
@@ -295,7 +309,10 @@ function channelsOf(messages: readonly Envelope[], omitted?: ReadonlySet<number>
   return [...channels.values()];
 }
 
-/** The maximum number of dots for one channel. Further messages share the last dot, and all blocked messages share one dot. */
+/**
+ * The maximum number of dots for one channel. Further messages share the last dot, and all blocked
+ * messages share one dot.
+ */
 const dotsMax = 4;
 
 interface Placing {
@@ -341,7 +358,10 @@ function causeAmong(channels: readonly PlacedChannel[], step: Step): PlacedEnvel
     .find(({ messages }) => messages.includes(index));
 }
 
-/** Gives the dots of the state before a step the message indices of the state after it, because clicks during the animation apply to the later state. */
+/**
+ * Gives the dots of the state before a step the message indices of the state after it, because
+ * clicks during the animation apply to the later state.
+ */
 function renumbered(channels: readonly PlacedChannel[], step: Step, cause?: PlacedEnvelope) {
   const [before = [], after = []] = [step.before, step].map((one) =>
     one?.state.messages.map(channelText),
@@ -359,7 +379,9 @@ function renumbered(channels: readonly PlacedChannel[], step: Step, cause?: Plac
   }));
 }
 
-/** Whether a message can't arrive after a step: a partition is in its way, or its receiver is down. */
+/**
+ * Whether a message can't arrive after a step: a partition is in its way, or its receiver is down.
+ */
 export function isBlocked({ partition, state }: Step, { from, to }: Envelope): boolean {
   const isDown = state.processes.some(({ id, alive }) => id === to && !alive);
   return isDown || (partition !== undefined && separates(partition, from, to));

@@ -34,8 +34,8 @@ import type { Mistake } from '../../../traces/simulation/mistake.ts';
 const sentenceMax = 300;
 
 /**
- * Writes a trace as one HTML file that plays it offline: the processes, the messages that matter, a space-time diagram, and
- * a sentence for each step.
+ * Writes a trace as one HTML file that plays it offline: the processes, the messages that matter, a
+ * space-time diagram, and a sentence for each step.
  *
  * Cost: one expansion for each step.
  */
@@ -53,7 +53,8 @@ export function traceHtml(trace: Trace, { spec, property }: AboutTrace): string 
       : outcomeText(property, violatedAt, cycle);
   const link = recording ? undefined : linkTextTo(trace, protocol.id);
   const where = spec === protocol.id ? '' : ` --spec ${shellWord(spec)}`;
-  // A run of one process gets no pictures, because the list of steps already shows its changes of state.
+  // A run of one process gets no pictures, because the list of steps already shows its changes of
+  // state.
   const isMachine = protocol.machine !== undefined;
   const run = start.processes.length > 1 ? runOf(trace) : [];
   const drawn = {
@@ -120,7 +121,9 @@ function stateInPicture(step: Step | undefined): StateRecord | undefined {
   return { ...step.state, processes };
 }
 
-/** A run with more steps gets no space-time diagram, which would use up the bytes for its pictures. */
+/**
+ * A run with more steps gets no space-time diagram, which would use up the bytes for its pictures.
+ */
 const diagramStepsMax = 40;
 
 function diagramOf(trace: Trace, mistake: Mistake | undefined): PlayerPage['diagram'] {
@@ -137,7 +140,10 @@ function diagramOf(trace: Trace, mistake: Mistake | undefined): PlayerPage['diag
 /** If more messages than this are undelivered at the end, the pictures leave them out. */
 const lateMessagesMax = 4;
 
-/** The messages that are still in flight at the end, if they are few. Their delay is often the cause of a violation. */
+/**
+ * The messages that are still in flight at the end, if they are few. Their delay is often the cause
+ * of a violation.
+ */
 function lateMessages(last: Step | undefined): readonly string[] {
   if (last === undefined || last.model.network.delivery === 'keeps') return [];
   const { messages } = last.state;
@@ -167,7 +173,10 @@ interface Drawn extends Pick<InFlightDetails, 'looksAt' | 'violated'> {
   readonly users?: ReadonlyMap<number, UserWords>;
 }
 
-/** The pictures of a run, starting with the initial state. Each step shows its message in transit, and then the resulting state. */
+/**
+ * The pictures of a run, starting with the initial state. Each step shows its message in transit,
+ * and then the resulting state.
+ */
 function picturesOf(run: readonly Step[], room: DrawingArea, options: Drawn) {
   const { repeated = [], kept = [], users, looksAt } = options;
   const first = run[0]?.depth ?? 0;
@@ -239,7 +248,8 @@ export function storyHtml(story: StoryToTell): string {
     const step = path[index];
     return step ? drawingOf(step, looksAt(step)).things.filter(({ harm }) => harm).length : 0;
   };
-  // The timeline of a story counts sentences, so each mark moves to the sentence that covers its step.
+  // The timeline of a story counts sentences, so each mark moves to the sentence that covers its
+  // step.
   const marks = marksOf(path, { looksAt }).map((mark) => {
     return { ...mark, step: ends.findIndex((last) => last >= mark.step) + 1 };
   });
@@ -262,7 +272,10 @@ export function storyHtml(story: StoryToTell): string {
   });
 }
 
-/** The steps of a trace, with the initial state first. The list ends early if a chart throws an error while the trace is replayed. */
+/**
+ * The steps of a trace, with the initial state first. The list ends early if a chart throws an
+ * error while the trace is replayed.
+ */
 function runOf(trace: Trace): readonly Step[] {
   const { path } = endOf(trace);
   if (trace.recording !== undefined) return path;

@@ -8,7 +8,10 @@ import { isSetApart } from './process-look.ts';
 import { fillOf } from '../../../protocol/valid-look.ts';
 import { channelText, envelopeOf } from '../../step-words.ts';
 
-/** A part of a step as the picture plays it: its cause travels, the state changes, new messages leave. */
+/**
+ * A part of a step as the picture plays it: its cause travels, the state changes, new messages
+ * leave.
+ */
 export type Beat = 'cause' | 'change' | 'sending';
 
 /** A step, divided into beats. */
@@ -87,8 +90,8 @@ export interface UserWords {
 }
 
 /**
- * The messages in flight that the rest of a run neither delivers nor loses. Pictures leave them out, because they say
- * nothing about the run.
+ * The messages in flight that the rest of a run neither delivers nor loses. Pictures leave them
+ * out, because they say nothing about the run.
  *
  * @param messages - The messages in flight, in the order of the state.
  * @param rest - The actions that follow.
@@ -119,8 +122,8 @@ export function unusedMessages(
 /**
  * The processes that violate a property after a step.
  *
- * A monitor doesn't name processes. For its violation, these are the process that caused it and those that look the
- * same, such as a second leader of a term.
+ * A monitor doesn't name processes. For its violation, these are the process that caused it and
+ * those that look the same, such as a second leader of a term.
  *
  * @param names - The violated properties to consider.
  */
@@ -131,12 +134,14 @@ export function violatorsIn(step: Step, names: readonly string[]): ReadonlySet<s
       readers.some((name) => names.includes(name)) ? part : [],
     ),
   );
-  // Fields that are still null, such as a missing decision, can't conflict with those of another process.
+  // Fields that are still null, such as a missing decision, can't conflict with those of another
+  // process.
   const own = processes.flatMap(({ id, context }) => {
     const fields = Object.keys(context).filter((field) => context[field] !== null);
     return ['state', ...fields].some((field) => causes.has(`${id} ${field}`)) ? id : [];
   });
-  // Prefer the processes whose looks stand out, since they are the ones in conflict: two leaders, or a commit and an abort.
+  // Prefer the processes whose looks stand out, since they are the ones in conflict: two leaders,
+  // or a commit and an abort.
   const apart = own.filter((id) => isSetApart(step.looks.processes[id] ?? {}));
   const last = step.taken?.action;
   const actors = own.filter((id) => last !== undefined && 'process' in last && id === last.process);

@@ -13,8 +13,9 @@ export const networkColors = {
 };
 
 /**
- * The style of the picture. An element has its hue as a class: `f1` fills it, `w1` with the wash and `l1` with the color of
- * lines; `s1` strokes it, and `t1` with the fill. So a file with one theme needs no custom properties.
+ * The style of the picture. An element has its hue as a class: `f1` fills it, `w1` with the wash
+ * and `l1` with the color of lines; `s1` strokes it, and `t1` with the fill. So a file with one
+ * theme needs no custom properties.
  */
 export const networkRules: StyleRules = {
   text: `font-family: ${fonts.sans}; white-space: pre; fill: var(--ink)`,
@@ -73,7 +74,10 @@ export const networkRules: StyleRules = {
   '.envelope:hover + .pointed, .envelope:focus + .pointed': 'display: inline',
 };
 
-/** The CSS animations of the picture. `--beat` is the travel time of a message. With reduced motion, steps aren't animated. */
+/**
+ * The CSS animations of the picture. `--beat` is the travel time of a message. With reduced motion,
+ * steps aren't animated.
+ */
 export const networkMotion = `@media (prefers-reduced-motion: no-preference) {
 .faultline-in-flight .shape { transition: fill 240ms cubic-bezier(.2, 0, 0, 1), stroke 240ms cubic-bezier(.2, 0, 0, 1) }
 .faultline-in-flight .drain { transition: stroke-dashoffset 240ms linear }

@@ -48,7 +48,8 @@ export function cutTo(text: string, width: number, face: Face): string {
 }
 
 /**
- * A line of text, centered vertically on a point. It is as wide as {@link spanOf} says in every font.
+ * A line of text, centered vertically on a point. It is as wide as {@link spanOf} says in every
+ * font.
  *
  * @param kind - Its classes: `mid` or `end` for the anchor, and one for its color.
  */
@@ -165,7 +166,10 @@ export interface Surface extends Dimensions {
   readonly lines?: (readonly Point[])[];
 }
 
-/** Reserves the first of the boxes that is inside the picture and free. Undefined if there is no such box. */
+/**
+ * Reserves the first of the boxes that is inside the picture and free. Undefined if there is no
+ * such box.
+ */
 export function takeFree(
   surface: Surface,
   places: readonly Box[],
@@ -191,7 +195,10 @@ export function crosses(line: readonly Point[], boxes: readonly Box[]): boolean 
   });
 }
 
-/** Places the first of the labels that has at most three lines and finds a free place away from the given lines. Undefined if no label does. */
+/**
+ * Places the first of the labels that has at most three lines and finds a free place away from the
+ * given lines. Undefined if no label does.
+ */
 export function takeClear(
   surface: Surface,
   labels: readonly Piece[],
@@ -219,7 +226,8 @@ export function takeNearest(surface: Surface, wanted: Box): Box | undefined {
 }
 
 /**
- * Places the first of the pieces that has room beside a shape and its notes. If none has, a piece takes the nearest free place. Returns undefined if the picture is full.
+ * Places the first of the pieces that has room beside a shape and its notes. If none has, a piece
+ * takes the nearest free place. Returns undefined if the picture is full.
  *
  * @param pieces - The same text, in ever more lines.
  */
@@ -258,7 +266,10 @@ export function tagPieces(text: string, kind = '', icon?: IconName): readonly Pi
   return widths.map((width) => tagPiece(text, width, kind, icon)).filter(isWhole);
 }
 
-/** The places above, below and beside a box, and then at its corners. Those towards the middle of the plate come first. */
+/**
+ * The places above, below and beside a box, and then at its corners. Those towards the middle of
+ * the plate come first.
+ */
 export function placesBeside(
   box: Box,
   size: Dimensions,

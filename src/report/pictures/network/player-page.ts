@@ -21,7 +21,10 @@ export interface PlayedStep {
   readonly isHarm?: boolean;
 }
 
-/** The pictures of the initial state and of each step, in order. The last one of a step stays until the next step. */
+/**
+ * The pictures of the initial state and of each step, in order. The last one of a step stays until
+ * the next step.
+ */
 type Film = readonly (readonly Picture[])[];
 
 interface LaneHead {
@@ -41,7 +44,10 @@ export interface PlayerPage {
   readonly calls?: string;
   /** The caption of the initial state. */
   readonly start: string;
-  /** The pictures for a wide screen, and those for a phone. Absent for a run without pictures, whose list has all details. */
+  /**
+   * The pictures for a wide screen, and those for a phone. Absent for a run without pictures, whose
+   * list has all details.
+   */
   readonly films?: readonly Film[];
   /** The space-time diagram, with the name and the place of each lane. */
   readonly diagram?: { readonly picture: Picture; readonly lanes: readonly LaneHead[] } | undefined;
@@ -66,15 +72,19 @@ export interface PlayerPage {
   };
 }
 
-/** The maximum size of a page in bytes. Chats and issue trackers accept larger files, but those load too slowly. */
+/**
+ * The maximum size of a page in bytes. Chats and issue trackers accept larger files, but those load
+ * too slowly.
+ */
 const bytesMax = 89_000;
 
 /**
- * Writes a run as one HTML file that plays it. It needs no network, no other file and no Faultline, and the list of steps
- * can be read without scripts.
+ * Writes a run as one HTML file that plays it. It needs no network, no other file and no Faultline,
+ * and the list of steps can be read without scripts.
  *
- * To stay below 90 kB, a long run has no pictures of its own for phones. A longer one has one picture for each
- * step, and a very long one only its last pictures. A story has all of its pictures.
+ * To stay below 90 kB, a long run has no pictures of its own for phones. A longer one has one
+ * picture for each step, and a very long one only its last pictures. A story has all of its
+ * pictures.
  */
 export function playerHtml(page: PlayerPage): string {
   const { title, outcome, course, films = [], steps } = page;
@@ -142,7 +152,10 @@ ${listHtml(page)}<p><a href="${escaped(course.lab)}">Open this story in the lab<
 `;
 }
 
-/** The captions of the initial state and of each step. A story ends on its outcome, above its last sentence. */
+/**
+ * The captions of the initial state and of each step. A story ends on its outcome, above its last
+ * sentence.
+ */
 function captionsOf({
   start,
   steps,
@@ -176,7 +189,9 @@ function outcomeHtml({ outcome, isBad }: PlayerPage): string {
     : escaped(outcome);
 }
 
-/** The first picture as HTML. Its content is in a separate element, which the page's script redraws. */
+/**
+ * The first picture as HTML. Its content is in a separate element, which the page's script redraws.
+ */
 function figureHtml({ films }: PlayerPage): string {
   const picture = films?.[0]?.[0]?.[0];
   if (picture === undefined) return '';
@@ -229,8 +244,8 @@ function listHtml({ lanes, steps }: PlayerPage): string {
 }
 
 /**
- * Packs the pictures of a run as JSON. A part is a piece of markup, or a list of the numbers of other parts. Each is stored once: most
- * steps change one process and one message.
+ * Packs the pictures of a run as JSON. A part is a piece of markup, or a list of the numbers of
+ * other parts. Each is stored once: most steps change one process and one message.
  *
  * @param room - The maximum number of bytes. The first steps get no pictures if it isn't enough.
  */

@@ -18,7 +18,9 @@ import {
 } from './pieces.ts';
 import { thingSays, type DrawnThing } from './process-look.ts';
 
-/** Where the notes of a disc are: its state, its badge and its data. Other shapes have theirs below. */
+/**
+ * Where the notes of a disc are: its state, its badge and its data. Other shapes have theirs below.
+ */
 export type NoteSide = 'left' | 'right' | 'above' | 'below';
 
 /** The space that a layout gives to a process or resource. */
@@ -30,7 +32,10 @@ export interface Slot {
   readonly isOnRing: boolean;
   /** Whether it needs room for loops around its shape. */
   readonly hasLoops?: boolean;
-  /** The minimum size of the shape, so that peers look alike and no shape changes its size during a run. */
+  /**
+   * The minimum size of the shape, so that peers look alike and no shape changes its size during a
+   * run.
+   */
   readonly size?: Dimensions;
 }
 
@@ -45,7 +50,9 @@ export interface ShownThing extends DrawnThing {
 /** The drawing of a process or resource, with the center of its shape at the origin. */
 export interface Figure {
   readonly shape: Box;
-  /** The boxes of the shape, including its surroundings such as a ring, and of each of its notes. */
+  /**
+   * The boxes of the shape, including its surroundings such as a ring, and of each of its notes.
+   */
   readonly boxes: readonly Box[];
   readonly owned: readonly OwnedCell[];
   readonly content: readonly SvgElement[];
@@ -89,7 +96,8 @@ export function figureOf(thing: ShownThing, slot: Slot): Figure {
     content: [
       element('g', { class: kinds.join(' ') }, [
         element('title', {}, [shownThingSays(thing)]),
-        // This group is always there, so that the shape stays the same element while its fill changes.
+        // This group is always there, so that the shape stays the same element while its fill
+        // changes.
         element('g', {}, isFrozen ? [frostElement(outer)] : []),
         ...body.content,
         ...(isMarked ? [markElement(body.box, shape === 'disc')] : []),
@@ -146,7 +154,10 @@ function notesOf(thing: ShownThing, slot: Slot) {
   };
 }
 
-/** Whether the bar goes inside the shape. It does for an uncolored drum, which leaves the space below for lines. */
+/**
+ * Whether the bar goes inside the shape. It does for an uncolored drum, which leaves the space
+ * below for lines.
+ */
 function hasBarInside({ shape, hue, isFilled, bar }: DrawnThing): boolean {
   return bar !== undefined && shape === 'drum' && hue === 0 && !isFilled;
 }
@@ -224,7 +235,8 @@ function discWords(thing: DrawnThing, slot: Slot): readonly Piece[] {
   const { name, isFilled, isUp, badge } = thing;
   const isStrong = isFilled && isUp;
   const face = isStrong ? typefaces[slot.isCompact ? 'strong' : 'name'] : typefaces.small;
-  // On a phone, a ring has no room for the state's name, so only the fill and the badge show the state.
+  // On a phone, a ring has no room for the state's name, so only the fill and the badge show the
+  // state.
   const isLeftOut = slot.isCompact && slot.isOnRing && badge !== undefined;
   const room = Math.min(slot.widthMax, 150);
   const whole = nameIn(name, room, typefaces.strong);
@@ -282,14 +294,19 @@ function discBody(thing: DrawnThing, slot: Slot): Body {
   };
 }
 
-/** The least size of each shape with its content inside, and the space above and below that content. */
+/**
+ * The least size of each shape with its content inside, and the space above and below that content.
+ */
 const boxes = {
   tile: { width: 140, height: 64, top: 12, bottom: 12 },
   drum: { width: 108, height: 68, top: 31, bottom: 15 },
   sheet: { width: 156, height: 96, top: 12, bottom: 10 },
 };
 
-/** Whether a drum can omit the name of its state, because it shows a value and a bar with the time left. */
+/**
+ * Whether a drum can omit the name of its state, because it shows a value and a bar with the time
+ * left.
+ */
 function isStateImplied({ shape, isUp, bar, values }: DrawnThing): boolean {
   return shape === 'drum' && isUp && bar !== undefined && values.length > 0;
 }
@@ -356,8 +373,8 @@ function boxBody(thing: DrawnThing, { widthMax: slotWidth, isCompact, size }: Sl
 }
 
 /**
- * A group of replicas around its log. Three discs stand for any number of them. The group outlives its leader, so a crash
- * only strikes that disc.
+ * A group of replicas around its log. Three discs stand for any number of them. The group outlives
+ * its leader, so a crash only strikes that disc.
  */
 function groupBody(thing: DrawnThing, { widthMax, size }: Slot): Body {
   const { hue, isUp, leader = 0, cells } = thing;

@@ -17,7 +17,10 @@ import { onOneLine } from '../../text-layout.ts';
 import type { NameHues } from './colored-names.ts';
 import { envelopeOf, stateLabel, withNames } from '../../step-words.ts';
 
-/** What to draw of a state, as plain data without positions. Every text is on one line, and empty if there is none. */
+/**
+ * What to draw of a state, as plain data without positions. Every text is on one line, and empty if
+ * there is none.
+ */
 export interface Drawing {
   /** The processes in their order, and then the shared resource if no process stores it. */
   readonly things: readonly DrawnThing[];
@@ -59,7 +62,10 @@ export interface DrawnThing {
 /** A bar, or a ring around the shape. */
 export interface DrawnBar {
   readonly label: string;
-  /** The part that is left, from 0 to 1. A timer that can fire at any moment has three quarters, as a sign that it runs. */
+  /**
+   * The part that is left, from 0 to 1. A timer that can fire at any moment has three quarters, as
+   * a sign that it runs.
+   */
   readonly left: number;
   /** `20 of 30 ms`, `about to end` or `ran out`; empty for a timer that can fire at any moment. */
   readonly text: string;
@@ -243,7 +249,8 @@ function barOf(
   if (timer === undefined) return undefined;
   const left = ticks?.[timer];
   if (left === undefined) return { ...drawn, left: 0.75, text: '', timer };
-  // A timer with no time left is still in effect until it fires: a key with 0 ms left is still taken.
+  // A timer with no time left is still in effect until it fires: a key with 0 ms left is still
+  // taken.
   if (left === 0 && !isOverdue(cast.step, id, timer)) {
     return { ...drawn, left: 0.02, text: 'about to end', timer };
   }
@@ -320,7 +327,10 @@ export interface DrawnMessage {
   readonly isReply: boolean;
   /** The message in words, such as `server3 confirms entry a`, or else its type and fields. */
   readonly label: string;
-  /** A phrase for the message while it is in flight: `a heartbeat from server1`. Undefined if its sentence can't be turned into one. */
+  /**
+   * A phrase for the message while it is in flight: `a heartbeat from server1`. Undefined if its
+   * sentence can't be turned into one.
+   */
   readonly phrase: string | undefined;
 }
 
@@ -358,7 +368,10 @@ export function drawnMessage(
   };
 }
 
-/** Turns the sentence for a delivery into a phrase for the message in flight, which must not claim that it has arrived. */
+/**
+ * Turns the sentence for a delivery into a phrase for the message in flight, which must not claim
+ * that it has arrived.
+ */
 function phraseOf(sentence: string, sender: string, receiver: string): string | undefined {
   const after = (...starts: readonly string[]) => {
     const start = starts.find((one) => sentence.startsWith(one));
@@ -370,7 +383,10 @@ function phraseOf(sentence: string, sender: string, receiver: string): string | 
   return news ? `to ${receiver}: ${news}` : after(`${receiver} gets `, `${receiver} receives `);
 }
 
-/** Whether a message goes back to the sender of the request that caused it. An answer to a reply, or a broadcast, counts as a new request. */
+/**
+ * Whether a message goes back to the sender of the request that caused it. An answer to a reply, or
+ * a broadcast, counts as a new request.
+ */
 function isReply(last: Step, envelope: Envelope): boolean {
   let wanted = envelope;
   let answers = 0;
@@ -380,7 +396,8 @@ function isReply(last: Step, envelope: Envelope): boolean {
     const { type } = wanted;
     const sent = changes.flatMap((one) => (one.kind === 'sent' ? one.message : []));
     if (!sent.some((one) => one.type === type && textOf(one) === textOf(wanted))) continue;
-    // A step of the network, such as a duplication, only repeats a message, so keep looking for the step that sent it.
+    // A step of the network, such as a duplication, only repeats a message, so keep looking for the
+    // step that sent it.
     if (action.kind !== 'deliver' && 'message' in action) continue;
     const isToAll = sent.filter((one) => one.type === type).length > 1;
     if (action.kind !== 'deliver' || action.from !== wanted.to || isToAll) break;
@@ -415,7 +432,10 @@ export function thingSays(thing: DrawnThing): string {
   return said.filter((one) => one !== '').join(', ');
 }
 
-/** The names that a sentence shows in color: those of processes whose hue stands for themselves, not for a term. */
+/**
+ * The names that a sentence shows in color: those of processes whose hue stands for themselves, not
+ * for a term.
+ */
 export function huesOfNames(step: Step, looks: StateLooks): NameHues {
   const owners = drawingOf(step, looks).things.filter(
     ({ id }) => looks.processes[id]?.color === id,

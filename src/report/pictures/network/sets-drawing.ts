@@ -13,7 +13,10 @@ interface NamedSet {
 /** The hues of two sets, and that of the members which they share. */
 export const setHues = [1, 3, 2] as const;
 
-/** Members in one row, each in the middle of an equal share of the width, with a loop around each of two sets. */
+/**
+ * Members in one row, each in the middle of an equal share of the width, with a loop around each of
+ * two sets.
+ */
 export function setsDrawing(
   members: readonly string[],
   sets: readonly NamedSet[],

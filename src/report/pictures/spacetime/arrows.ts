@@ -27,12 +27,18 @@ export interface LifetimeArrows {
   readonly arrows: readonly MessageArrow[];
 }
 
-/** The distance from the receiver's lane to the end of an undelivered message, as a fraction of the lane distance. */
+/**
+ * The distance from the receiver's lane to the end of an undelivered message, as a fraction of the
+ * lane distance.
+ */
 const shortOf = { lost: 0.42, inFlight: 0.34 };
 /** The width of the arrow of a message from a process to itself. */
 const bulge = 22;
 
-/** Returns the arrows of all messages, in order. The arrow of a duplicate starts on that of its original. */
+/**
+ * Returns the arrows of all messages, in order. The arrow of a duplicate starts on that of its
+ * original.
+ */
 export function messageArrows(grid: Grid): readonly LifetimeArrows[] {
   const all: LifetimeArrows[] = [];
   for (const [index, lifetime] of grid.plan.lifetimes.entries()) {
@@ -106,7 +112,10 @@ function endsOf(grid: Grid, sent: SentMessage): readonly End[] {
   return ends;
 }
 
-/** The end of the short line for a message that stays in flight for long, above the chips of its step. */
+/**
+ * The end of the short line for a message that stays in flight for long, above the chips of its
+ * step.
+ */
 function stubEnd({ plan, lanes }: Grid, { lifetime: { message }, start }: SentMessage): End {
   const lane = lanes.get(message.to) as number;
   const way = arrowDirection({ lanes }, message);
@@ -130,7 +139,10 @@ function lostEnd(grid: Grid, sent: SentMessage): End {
   return openEnd(grid, sent, { y, end: 'lost', endsIn: step });
 }
 
-/** The x position where a partition drops a message, or holds it at the end. Undefined if no partition does. */
+/**
+ * The x position where a partition drops a message, or holds it at the end. Undefined if no
+ * partition does.
+ */
 function cutAt({ plan, lanes }: Grid, { lifetime, start }: SentMessage): number | undefined {
   const { from, to } = lifetime.message;
   const last = plan.steps.at(-1)?.partition;
@@ -285,10 +297,16 @@ export function cutOffHeight(plan: DiagramPlan, step: number): number {
   return isOfProcess ? vanishedIn(plan, step).length * lostRowHeight : 0;
 }
 
-/** The maximum number of undelivered messages with full arrows. More arrows would cross the whole diagram. */
+/**
+ * The maximum number of undelivered messages with full arrows. More arrows would cross the whole
+ * diagram.
+ */
 const atEndMax = 4;
 
-/** An undelivered message counts as recent for this many steps. The arrow of an older message would be almost parallel to its lane. */
+/**
+ * An undelivered message counts as recent for this many steps. The arrow of an older message would
+ * be almost parallel to its lane.
+ */
 const recentStepsMax = 12;
 
 /** The messages in flight at the end; in a network that keeps messages, those never received. */
@@ -303,7 +321,10 @@ function unreceived({
   });
 }
 
-/** Lays out the rows: one for each step, one for a cycle without steps, and one for each message in flight. */
+/**
+ * Lays out the rows: one for each step, one for a cycle without steps, and one for each message in
+ * flight.
+ */
 export function layOutRows(plan: DiagramPlan, top: number): readonly StepRow[] {
   const { trace, steps, property, shapes, mistake } = plan;
   const { cycle } = trace;
@@ -350,7 +371,10 @@ export function layOutRows(plan: DiagramPlan, top: number): readonly StepRow[] {
   return rows;
 }
 
-/** The heights above and below a step whose label is beside its symbol, or centered across all lanes. */
+/**
+ * The heights above and below a step whose label is beside its symbol, or centered across all
+ * lanes.
+ */
 function labelRow({ label, chips }: StepShapes, isEverywhere: boolean, isFold: boolean) {
   const line = lineHeight(fontSize);
   const overhang = isEverywhere || isFold ? Math.max(0, label.height - line) / 2 : 0;
@@ -378,8 +402,8 @@ export interface PartitionStrip {
 const aroundLane = 14;
 
 /**
- * Returns the strips of a partition. They are between neighboring lanes that it separates. If processes that reach both
- * sides are in between, the strips are around their lanes instead.
+ * Returns the strips of a partition. They are between neighboring lanes that it separates. If
+ * processes that reach both sides are in between, the strips are around their lanes instead.
  */
 export function partitionStrips(
   lanes: readonly (readonly [id: string, x: number])[],

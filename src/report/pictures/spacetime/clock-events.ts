@@ -3,7 +3,10 @@ import type { EventLook, Lesson, Stage } from '../../../traces/lessons/lesson.ts
 import type { Step } from '../../../traces/simulation/step.ts';
 import { causality } from '../causality.ts';
 
-/** A run as events on one lane for each process, with the clocks that a lesson or the looks write at them. */
+/**
+ * A run as events on one lane for each process, with the clocks that a lesson or the looks write at
+ * them.
+ */
 export interface ClockRun {
   /** The names of the processes. */
   readonly lanes: readonly string[];
@@ -39,10 +42,11 @@ export interface ClockMessage {
 }
 
 /**
- * Lists the events up to a step. Their relations come from the messages of the run, never from the clocks, so they are
- * right even if the clocks are not.
+ * Lists the events up to a step. Their relations come from the messages of the run, never from the
+ * clocks, so they are right even if the clocks are not.
  *
- * @param picked - The number of a step. Unless it is one of the events, the latest event is picked. With 0, nothing is shaded.
+ * @param picked - The number of a step. Unless it is one of the events, the latest event is picked.
+ *   With 0, nothing is shaded.
  * @param stage - The stage of the lesson, which may have a diagram of its own.
  */
 export function clockRun(
@@ -98,7 +102,10 @@ export function clockLabel(clock: readonly number[]): string {
   return clock.length > 1 ? `[${clock.join()}]` : clock.join();
 }
 
-/** The best example of a relation: the event nearest to the picked one, on another lane if there is one. */
+/**
+ * The best example of a relation: the event nearest to the picked one, on another lane if there is
+ * one.
+ */
 export function exampleOf(
   { events, picked }: ClockRun,
   wanted: CausalRelation,
@@ -121,7 +128,10 @@ export function comparisonText(clock: readonly number[], picked: readonly number
   return `No number is ${isSmaller ? 'greater' : 'smaller'}.`;
 }
 
-/** Says whether two chosen events are concurrent, or which happened before the other. Undefined without two events. */
+/**
+ * Says whether two chosen events are concurrent, or which happened before the other. Undefined
+ * without two events.
+ */
 export function pairText({ lanes, picked, compared }: ClockRun): string | undefined {
   if (picked === undefined || compared === undefined || compared === picked) return undefined;
   const [first, second] = compared.step < picked.step ? [compared, picked] : [picked, compared];

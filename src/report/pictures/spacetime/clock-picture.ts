@@ -18,15 +18,18 @@ export interface ClockRoom {
   readonly width: number;
   /** In pixels. Where time runs downward, the events may need more. */
   readonly height?: number;
-  /** The number of steps to leave room for, so that events keep their places while a story goes on. */
+  /**
+   * The number of steps to leave room for, so that events keep their places while a story goes on.
+   */
   readonly steps?: number;
 }
 
 /**
- * Draws a space-time diagram with a clock at every event, and shades the past and the future of the picked one. Time runs
- * to the right, or downward if the events need more width than there is.
+ * Draws a space-time diagram with a clock at every event, and shades the past and the future of the
+ * picked one. Time runs to the right, or downward if the events need more width than there is.
  *
- * Source: Mattern, "Virtual Time and Global States of Distributed Systems", 1989, for the cones of past and future.
+ * Source: Mattern, "Virtual Time and Global States of Distributed Systems", 1989, for the cones of
+ * past and future.
  */
 export function clockPicture(run: ClockRun, room: ClockRoom): Picture {
   const frame = frameOf(run, room);
@@ -60,7 +63,10 @@ export function clockPicture(run: ClockRun, room: ClockRoom): Picture {
   };
 }
 
-/** The layout, in two coordinates that don't depend on the direction of time: along the lanes, and across them. */
+/**
+ * The layout, in two coordinates that don't depend on the direction of time: along the lanes, and
+ * across them.
+ */
 interface Frame {
   readonly isUpright: boolean;
   readonly height: number;
@@ -88,8 +94,9 @@ const spacingMin = 54;
 const lag = 0.3;
 
 /**
- * The time of each event, by its step. It is one unit after the previous event of its lane and after the sending of its
- * message. Concurrent events are closer than that, but keep the order of the run.
+ * The time of each event, by its step. It is one unit after the previous event of its lane and
+ * after the sending of its message. Concurrent events are closer than that, but keep the order of
+ * the run.
  */
 function timesOf({ events, messages }: ClockRun): ReadonlyMap<number, number> {
   const times = new Map<number, number>();
@@ -169,7 +176,10 @@ function beyond({ length }: Frame, direction: Direction): number {
   return direction < 0 ? -40 : length + 40;
 }
 
-/** Where a cone ends on each lane: just beyond its last event there, or outside the picture if it has none. */
+/**
+ * Where a cone ends on each lane: just beyond its last event there, or outside the picture if it
+ * has none.
+ */
 function edgesOf(run: ClockRun, picked: ClockEvent, frame: Frame, direction: Direction) {
   return run.lanes.map((_, index) => {
     // On its own lane, the cone extends one lane distance from the picked event.
@@ -183,7 +193,10 @@ function edgesOf(run: ClockRun, picked: ClockEvent, frame: Frame, direction: Dir
   });
 }
 
-/** The outline of a cone. It has its tip at the picked event, and changes from one edge to the next between two lanes. */
+/**
+ * The outline of a cone. It has its tip at the picked event, and changes from one edge to the next
+ * between two lanes.
+ */
 function conePath(
   edges: readonly number[],
   picked: ClockEvent,
@@ -233,7 +246,8 @@ function regionNames(
   });
   return ['Past', 'Concurrent', 'Future'].flatMap((name, index) => {
     const [widest] = borders
-      // The name of the concurrent region can't go on the picked event's lane, where that event's clock is.
+      // The name of the concurrent region can't go on the picked event's lane, where that event's
+      // clock is.
       .filter(({ lane }) => index !== 1 || lane !== picked.lane)
       .map(({ isFirst, cuts }) => ({ isFirst, from: cuts[index] ?? 0, to: cuts[index + 1] ?? 0 }))
       .sort((one, other) => other.to - other.from - (one.to - one.from));
@@ -330,7 +344,10 @@ function eventElement(event: ClockEvent, run: ClockRun, frame: Frame): SvgElemen
   );
 }
 
-/** The side of its lane on which an event's clock stands: away from its message, or else toward the nearer border. */
+/**
+ * The side of its lane on which an event's clock stands: away from its message, or else toward the
+ * nearer border.
+ */
 function sideOf(event: ClockEvent, { lanes, messages }: ClockRun): Direction {
   if (event.lane === 0) return -1;
   if (event.lane === lanes.length - 1) return 1;

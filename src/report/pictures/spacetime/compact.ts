@@ -33,7 +33,10 @@ import type { Mistake } from '../../../traces/simulation/mistake.ts';
 export interface CompactOptions {
   /** The width to fill, in pixels. */
   readonly width: number;
-  /** The processes that have a lane, from left to right. The messages of others come from beyond the left edge. */
+  /**
+   * The processes that have a lane, from left to right. The messages of others come from beyond the
+   * left edge.
+   */
   readonly shown: readonly string[];
   /** The runs of local steps to draw as one event each. */
   readonly runs: readonly LocalRun[];
@@ -45,7 +48,10 @@ export interface CompactOptions {
 export interface CompactDiagram extends Grid {
   readonly width: number;
   readonly height: number;
-  /** The right edge of the lanes and their labels. If there is room beyond it, each step has its sentence there. */
+  /**
+   * The right edge of the lanes and their labels. If there is room beyond it, each step has its
+   * sentence there.
+   */
   readonly right: number;
   readonly lifetimes: readonly LifetimeArrows[];
 }
@@ -58,8 +64,8 @@ const sentencesFrom = 800;
 const oneLine = { width: 0, height: 11, lines: [], size: fontSize, bold: false };
 
 /**
- * Lays out a trace as a space-time diagram for a pane: the lanes share its width, and each step has one short label.
- * The names of the lanes are left to the page, which keeps them in view.
+ * Lays out a trace as a space-time diagram for a pane: the lanes share its width, and each step has
+ * one short label. The names of the lanes are left to the page, which keeps them in view.
  */
 export function compactDiagram(
   trace: Trace,
@@ -96,7 +102,10 @@ export interface CompactPart {
   readonly looksAt: (step: Step) => StateLooks;
 }
 
-/** Draws the part of a diagram between two heights, in its place. Processes and messages look as in the network picture. */
+/**
+ * Draws the part of a diagram between two heights, in its place. Processes and messages look as in
+ * the network picture.
+ */
 export function compactPicture(diagram: CompactDiagram, part: CompactPart): Picture {
   const { plan, width, height } = diagram;
   const isSeen = (top = 0, bottom = 0) => top <= part.bottom && bottom >= part.top;
@@ -252,7 +261,10 @@ function labelOf({ taken }: TakenStep, looks: StateLooks): ShortLabel {
 /** The system's font may be this much wider than Helvetica, in which texts are measured. */
 const widening = 1.14;
 
-/** Places a label opposite to the arrows of its step if it fits there, or else where there is more room. */
+/**
+ * Places a label opposite to the arrows of its step if it fits there, or else where there is more
+ * room.
+ */
 function labelElement(
   { lanes, right }: CompactDiagram,
   { taken: { action, changes } }: TakenStep,

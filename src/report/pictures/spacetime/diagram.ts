@@ -144,7 +144,10 @@ export interface Spacetime {
   readonly gap: number;
   /** The vertical extent of the lanes. */
   readonly body: { readonly top: number; readonly bottom: number };
-  /** Whether this is one page of several. Arrows and lines that extend beyond `body` are then cut off. */
+  /**
+   * Whether this is one page of several. Arrows and lines that extend beyond `body` are then cut
+   * off.
+   */
   readonly isPage?: true;
   /** Whether the trace shows that something can happen, and no violation. */
   readonly isWitness?: true;

@@ -7,7 +7,10 @@ import { drawingOf } from '../network/process-look.ts';
 import { captionRow } from './arrows.ts';
 import type { StepShapes } from './lanes.ts';
 
-/** The steps that can be folded, by their most important chip: none, a badge or votes, a new state, or a field of a context. */
+/**
+ * The steps that can be folded, by their most important chip: none, a badge or votes, a new state,
+ * or a field of a context.
+ */
 export const minorWeights = ['none', 'look', 'state', 'context'] as const;
 
 /** How much a step shows. A `major` step is never folded. */
@@ -20,8 +23,8 @@ const rowsHeightMax = 940;
 const foldHeight = 36;
 
 /**
- * Folds consecutive ticks, and then ever more of the minor steps of a trace, until it fits a page or none is left. Faults,
- * repairs, requests, the steps of a cycle and the last step stay.
+ * Folds consecutive ticks, and then ever more of the minor steps of a trace, until it fits a page
+ * or none is left. Faults, repairs, requests, the steps of a cycle and the last step stay.
  *
  * @param rounds - The folds of repeated rounds, which the result includes.
  */

@@ -34,7 +34,8 @@ const headHeight = 46;
 /**
  * Returns the vertical extent of the lane heads, below a heading.
  *
- * @param processes - The processes at the start of the lanes. Running timers need a chip, except in an illustration.
+ * @param processes - The processes at the start of the lanes. Running timers need a chip, except in
+ *   an illustration.
  */
 export function headBounds(
   heading: readonly Heading[],
@@ -57,7 +58,8 @@ export function diagramFoot(
   if (timers.some(isStopped)) marks.add('timerStopped');
   const dataBottom = chipsHeight(lanes.flatMap(({ data = [] }) => data));
   const y = Math.max(bottom + chipSizes.height, dataBottom) + pictureMargin;
-  // Steps that are drawn across all lanes have their own labels, so the legend leaves out their symbols.
+  // Steps that are drawn across all lanes have their own labels, so the legend leaves out their
+  // symbols.
   const used = (Object.keys(meanings) as Mark[]).filter(
     (mark) => marks.has(mark) && mark !== 'everywhere',
   );
@@ -81,7 +83,8 @@ export function diagramHeading(plan: DiagramPlan, width: number): readonly Headi
   const { trace, property } = plan;
   const { model, steps, cycle } = trace;
   const isWitness = showsWitness(property?.kind);
-  // If the trace has stretches of time, its tick is an internal choice, so the heading shows the declared tick.
+  // If the trace has stretches of time, its tick is an internal choice, so the heading shows the
+  // declared tick.
   const hasStretch = trace.steps.some(({ action }) => stretchMs(action) !== undefined);
   const described = hasStretch ? withDeclaredTick(model) : model;
   return placeHeading(
@@ -116,7 +119,10 @@ export function diagramHeading(plan: DiagramPlan, width: number): readonly Headi
   );
 }
 
-/** The line of the heading about a mutation's mistake. An illustration leaves out the correction, which is beside the step. */
+/**
+ * The line of the heading about a mutation's mistake. An illustration leaves out the correction,
+ * which is beside the step.
+ */
 function mistakeHeading({ mistake, trace: { model }, isIllustration }: DiagramPlan): string {
   const bug = model.protocol.mutations[model.mutation ?? '']?.says;
   if (mistake === undefined) return bug === undefined ? '' : `the bug: ${bug}`;

@@ -50,12 +50,16 @@ export interface DiagramTexts {
 /** The room for the sentence of a step. */
 export const captionLimits = { widthMax: 320, linesMax: 10 };
 
-/** The width that the lanes share. With the sentences, the picture then fits a column of 880 px at nearly its full size. */
+/**
+ * The width that the lanes share. With the sentences, the picture then fits a column of 880 px at
+ * nearly its full size.
+ */
 const lanesWidth = 540;
 
 /**
- * Words a trace for readers who don't know the code. Each step has a sentence beside the lanes, and the lanes have the names
- * and data that the protocol's `looks` show. Timers are left out, and minor steps are folded.
+ * Words a trace for readers who don't know the code. Each step has a sentence beside the lanes, and
+ * the lanes have the names and data that the protocol's `looks` show. Timers are left out, and
+ * minor steps are folded.
  */
 export function illustratedTexts(
   trace: Trace,
@@ -64,7 +68,8 @@ export function illustratedTexts(
 ): DiagramTexts {
   const end = endOf(trace);
   const hasData = trace.start.processes.some(({ id }) => lookTexts(end.looks, id).length > 0);
-  // A witness doesn't highlight the data that its goal read, which can be any field, such as a counter. Only a violation has data to blame.
+  // A witness doesn't highlight the data that its goal read, which can be any field, such as a
+  // counter. Only a violation has data to blame.
   const isGoal = hasData && isNarrated(end.model) && showsWitness(property?.kind);
   const explanation = isGoal ? { ...given, reads: [], paths: [], observations: [] } : given;
   const reasons = reasonsOf(explanation);
@@ -152,7 +157,8 @@ function illustrateStep(
   const outcomes = outcomesOf(step);
   const says = withNames(onOneLine([sentence, ...outcomes].join('. ')), step.looks);
   const effects = chipsOf(describeStep(step, { detail: 'chips', reasons }).effects).filter(
-    // The monitor's new state is left out if an outcome or a remark on the harm already explains it.
+    // The monitor's new state is left out if an outcome or a remark on the harm already explains
+    // it.
     ({ kind }) =>
       kind !== 'monitor' ||
       (outcomes.length === 0 && !remarks.some((remark) => remark.kind === 'harm')),
@@ -184,7 +190,10 @@ function illustrateStep(
   };
 }
 
-/** The sentence for a step. A lost or duplicated message is named without its fields if the protocol has a sentence for it. */
+/**
+ * The sentence for a step. A lost or duplicated message is named without its fields if the protocol
+ * has a sentence for it.
+ */
 function sentenceOf({ model, taken }: TakenStep): string {
   const { action } = taken;
   const isWorded = 'from' in action && saysOf(model, { ...action, kind: 'deliver' });
@@ -192,7 +201,10 @@ function sentenceOf({ model, taken }: TakenStep): string {
   return action.kind === 'partition' ? `the network splits: ${partitionText(action)}` : sentence;
 }
 
-/** Sentences for the outcomes of a step that the looks show: a refused message, a majority, and a missed deadline. */
+/**
+ * Sentences for the outcomes of a step that the looks show: a refused message, a majority, and a
+ * missed deadline.
+ */
 function outcomesOf(step: TakenStep): readonly string[] {
   const {
     taken: { action },
@@ -226,7 +238,10 @@ function hasNewData({ looks, before }: TakenStep): boolean {
   return earlier !== later;
 }
 
-/** The chips for the new state and data of a process. The values that explain the verdict are included, unless the process's look shows them. */
+/**
+ * The chips for the new state and data of a process. The values that explain the verdict are
+ * included, unless the process's look shows them.
+ */
 function processChips(step: TakenStep, id: string, effects: readonly ChipText[]) {
   const { kind: actionKind } = step.taken.action;
   const [before, after] = [step.before, step].map((one) =>
@@ -244,7 +259,8 @@ function processChips(step: TakenStep, id: string, effects: readonly ChipText[])
     if (kind === 'observation') return !isTold && !(hasData && isNested(full));
     return kind === 'read' && !(isTold && isNested(full)) && !(isNew && saysSame(full, state));
   });
-  // After a restart, show all data that has survived the crash. After a change of state, repeat the badge and the votes, because the steps that changed them may be folded.
+  // After a restart, show all data that has survived the crash. After a change of state, repeat the
+  // badge and the votes, because the steps that changed them may be folded.
   const known = dataTexts(step.before, id).filter(
     (line) => actionKind !== 'restart' || isOfResource(step, line),
   );
@@ -259,7 +275,10 @@ function processChips(step: TakenStep, id: string, effects: readonly ChipText[])
   ];
 }
 
-/** The data in the look of a process, without its log, which is drawn, and without a count that is still 0. */
+/**
+ * The data in the look of a process, without its log, which is drawn, and without a count that is
+ * still 0.
+ */
 function dataTexts({ looks }: Step, id: string): readonly string[] {
   const { badge, value, cells = [], group } = withPrimitives(looks.processes[id] ?? {});
   const rows = [cells].flat();
@@ -293,7 +312,10 @@ function changedLogs(step: TakenStep, gap: number): readonly Chip[] {
   });
 }
 
-/** The data and the log of the process with an index after a step, centered on x = 0 from y = 0 down. */
+/**
+ * The data and the log of the process with an index after a step, centered on x = 0 from y = 0
+ * down.
+ */
 export function laneData(step: Step, index: number, gap: number): readonly Chip[] {
   const thing = thingsOf(step)[index]!;
   const lines = dataTexts(step, thing.id).filter((line) => !isOfResource(step, line));

@@ -71,7 +71,10 @@ export function placeChip(
   return { ...chip, x: x - chip.width / 2, y: top };
 }
 
-/** Centers chips of equal height on x = 0, from y = 0 down. They share a row as long as it stays within a width. */
+/**
+ * Centers chips of equal height on x = 0, from y = 0 down. They share a row as long as it stays
+ * within a width.
+ */
 export function chipsInRows(chips: readonly ChipShape[], widthMax = 0): readonly Chip[] {
   const rows: ChipShape[][] = [];
   for (const chip of chips) {
@@ -220,7 +223,9 @@ function withWidth(texts: Omit<StepTexts, 'width'>): StepTexts {
   return { ...texts, width: Math.max(...chips, Math.min(widthOfText(texts.label), 160) + 8) };
 }
 
-/** The effects with the highest ranks, and the number of the others. A timer has a chip of its own. */
+/**
+ * The effects with the highest ranks, and the number of the others. A timer has a chip of its own.
+ */
 export function chipsOf(effects: readonly StepEffectText[]): readonly ChipText[] {
   const chipOf = ({ kind, text }: StepEffectText) => ({ kind: kind as Chip['kind'], full: text });
   const changes = effects.filter(({ kind }) => kind !== 'timer');
@@ -275,7 +280,10 @@ export function stepShapes({ says, label, step, chips }: StepTexts, gap: number)
 
 const reasonLinesMax = 10;
 
-/** The chips for a text that must not be cut, such as a reason for the verdict. They may reach the neighboring lanes, and a long text takes several. */
+/**
+ * The chips for a text that must not be cut, such as a reason for the verdict. They may reach the
+ * neighboring lanes, and a long text takes several.
+ */
 export function wholeChips({ kind, full }: ChipText, gap: number): readonly ChipShape[] {
   const widthMax = 2 * (gap - beside - chipSizes.padding);
   return measureLabel(unquoted(full), { widthMax, linesMax: reasonLinesMax }).lines.map((line) => ({

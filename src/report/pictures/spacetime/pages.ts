@@ -13,13 +13,14 @@ export interface PagesOptions {
   /** The property that the trace violates or witnesses, for the heading. */
   readonly property?: TraceProperty | undefined;
   /**
-   * The maximum number of steps per page, at least 1. The default is 30, or 50 for an illustration. That keeps the names
-   * of the processes within two screens.
+   * The maximum number of steps per page, at least 1. The default is 30, or 50 for an illustration.
+   * That keeps the names of the processes within two screens.
    */
   readonly stepsPerPage?: number | undefined;
   /**
-   * Whether to draw for readers who don't know the code: with a sentence for each step, and with the names and data that
-   * the protocol's `looks` show, instead of every field and timer. Minor steps are folded. False by default.
+   * Whether to draw for readers who don't know the code: with a sentence for each step, and with
+   * the names and data that the protocol's `looks` show, instead of every field and timer. Minor
+   * steps are folded. False by default.
    */
   readonly isIllustration?: boolean | undefined;
 }
@@ -27,8 +28,8 @@ export interface PagesOptions {
 /**
  * Lays out a trace as space-time diagrams. Only long traces need more than one.
  *
- * Every page is a part of the same drawing, below the names and states of the processes. What leads to another page, such
- * as an arrow, reaches beyond `body`, where {@link spacetimeSvg} cuts it off.
+ * Every page is a part of the same drawing, below the names and states of the processes. What leads
+ * to another page, such as an arrow, reaches beyond `body`, where {@link spacetimeSvg} cuts it off.
  *
  * @returns At least one page.
  */

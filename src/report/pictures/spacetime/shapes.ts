@@ -14,7 +14,10 @@ interface ArrowStyle {
   readonly isOpenInFlight: boolean;
 }
 
-/** Draws the arrow of a message. It stops short of the receiver's mark, and ends in a cross if the message is lost. */
+/**
+ * Draws the arrow of a message. It stops short of the receiver's mark, and ends in a cross if the
+ * message is lost.
+ */
 export function arrowElement(
   { way, end }: Pick<MessageArrow, 'way' | 'end'>,
   { kind, says, headLength, isOpenInFlight }: ArrowStyle,

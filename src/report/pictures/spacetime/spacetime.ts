@@ -68,13 +68,14 @@ import {
 const widthMin = 480;
 
 /**
- * Lays out a trace as a space-time diagram: a lane for each process, time running down, a row for each step, and an
- * arrow for each message.
+ * Lays out a trace as a space-time diagram: a lane for each process, time running down, a row for
+ * each step, and an arrow for each message.
  *
  * @param property - The property that the trace violates or witnesses, for the heading.
  * @param isIllustration - See `PagesOptions`.
  *
- * Source: Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System", 1978, fig. 1.
+ * Source: Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System", 1978,
+ * fig. 1.
  */
 export function spacetime(
   trace: Trace,
@@ -112,7 +113,10 @@ export function spacetime(
   );
 }
 
-/** The texts of a detailed diagram, which uses the names from the code and shows every field and timer. */
+/**
+ * The texts of a detailed diagram, which uses the names from the code and shows every field and
+ * timer.
+ */
 function detailedTexts(
   trace: Trace,
   property: TraceProperty | undefined,

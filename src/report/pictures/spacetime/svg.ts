@@ -32,8 +32,8 @@ import { arrowElement, labelElements, markElement } from './shapes.ts';
 export interface SpacetimeSvgOptions extends PictureOptions, PagesOptions {}
 
 /**
- * Draws a trace as a space-time diagram: a lane for each process, time running down, and an arrow for each message.
- * Long traces continue in further diagrams below the first.
+ * Draws a trace as a space-time diagram: a lane for each process, time running down, and an arrow
+ * for each message. Long traces continue in further diagrams below the first.
  *
  * @returns An SVG document that ends with a line break.
  */
@@ -58,7 +58,8 @@ function diagramsSvg(pages: readonly Spacetime[], options: PictureOptions = {}):
 }
 
 /**
- * Like {@link spacetimeSvg}, with a separate document for each page, such as for print. Returns at least one.
+ * Like {@link spacetimeSvg}, with a separate document for each page, such as for print. Returns at
+ * least one.
  */
 export function spacetimeSvgPages(
   trace: Trace,
@@ -119,7 +120,10 @@ function contentOf(diagram: Spacetime): readonly SvgElement[] {
   ];
 }
 
-/** Draws the sign of a mutation's mistake, so that color isn't its only mark. The terminal has such a sign too. */
+/**
+ * Draws the sign of a mutation's mistake, so that color isn't its only mark. The terminal has such
+ * a sign too.
+ */
 function mistakeSign(x: number, y: number): SvgElement {
   return textElement('!', { x, y: y + 5, kind: 'mistake', anchor: 'middle', size: 15, bold: true });
 }
@@ -213,7 +217,9 @@ function headElements(
   ];
 }
 
-/** Draws a timer as a dotted line, with a bar if it is stopped. If it fires, its step has a symbol. */
+/**
+ * Draws a timer as a dotted line, with a bar if it is stopped. If it fires, its step has a symbol.
+ */
 function timerElement({ x, top, bottom, ends, says }: TimerLine): SvgElement {
   return element('g', {}, [
     element('title', {}, [says]),
@@ -242,7 +248,10 @@ function chipElements(chip: Chip | undefined): readonly SvgElement[] {
   ];
 }
 
-/** Draws an entry of a log as in figure 6 of the Raft paper: a box in the hue of its term, with the term above the command. */
+/**
+ * Draws an entry of a log as in figure 6 of the Raft paper: a box in the hue of its term, with the
+ * term above the command.
+ */
 function entryElement({ text, x, y, width, height }: Chip, entry: NonNullable<Chip['entry']>) {
   const { note, hue, isSettled } = entry;
   const line = { x: x + width / 2, anchor: 'middle', size: fontSize } as const;
@@ -273,7 +282,10 @@ function happeningElement(happening: Happening, diagram: Spacetime): SvgElement 
   ]);
 }
 
-/** Draws a line across all lanes, with a background for the label. In an illustration, the row does that. */
+/**
+ * Draws a line across all lanes, with a background for the label. In an illustration, the row does
+ * that.
+ */
 function acrossElements(
   { label, y }: Happening,
   { lanes, isIllustration }: Spacetime,

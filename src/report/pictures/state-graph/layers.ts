@@ -13,12 +13,12 @@ interface Neighbors {
 const sweeps = 4;
 
 /**
- * Assigns each node to the layer of its depth, and orders the layers so that few edges cross. Each sweep moves nodes to
- * the mean position of their neighbors, alternately downward and upward.
+ * Assigns each node to the layer of its depth, and orders the layers so that few edges cross. Each
+ * sweep moves nodes to the mean position of their neighbors, alternately downward and upward.
  *
  * Cost: quadratic in the number of edges between two layers.
- * Source: Sugiyama, Tagawa & Toda, "Methods for Visual Understanding of Hierarchical System Structures",
- * 1981, §IV.
+ * Source: Sugiyama, Tagawa & Toda, "Methods for Visual Understanding of Hierarchical System
+ * Structures", 1981, §IV.
  */
 export function orderLayers(graph: UnplacedGraph): Layers {
   const depths = nodeDepths(graph);
@@ -136,8 +136,8 @@ export interface LayeredNodes {
 const passes = 8;
 
 /**
- * Computes the horizontal center of every node: as close to the mean of its neighbors as the order of its layer and the
- * widths allow. The leftmost node starts at 0.
+ * Computes the horizontal center of every node: as close to the mean of its neighbors as the order
+ * of its layer and the widths allow. The leftmost node starts at 0.
  */
 export function nodePositions(placing: LayeredNodes): readonly number[] {
   const { layers, neighbors, widths } = placing;
@@ -170,10 +170,11 @@ export function nodePositions(placing: LayeredNodes): readonly number[] {
 }
 
 /**
- * Finds the positions closest to the preferred ones, by least squares, that keep the order and do not overlap.
+ * Finds the positions closest to the preferred ones, by least squares, that keep the order and do
+ * not overlap.
  *
- * Source: Barlow, Bartholomew, Bremner & Brunk, "Statistical Inference under Order Restrictions", 1972, §1.2:
- * pool adjacent violators.
+ * Source: Barlow, Bartholomew, Bremner & Brunk, "Statistical Inference under Order Restrictions",
+ * 1972, §1.2: pool adjacent violators.
  */
 export function spreadNodes(
   layer: readonly number[],
@@ -229,8 +230,8 @@ const linesMax = 9;
 const letterRoom = 14;
 
 /**
- * Chooses the sizes of the nodes: boxes with text for small graphs, otherwise circles that grow with the number of
- * states.
+ * Chooses the sizes of the nodes: boxes with text for small graphs, otherwise circles that grow
+ * with the number of states.
  *
  * @param kinds - The kinds of the nodes, whose letters need space. None by default.
  */

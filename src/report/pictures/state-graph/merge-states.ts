@@ -50,7 +50,9 @@ export interface UnplacedGraph {
   readonly nodeOf: readonly number[];
 }
 
-/** Merges the states that a view does not distinguish, and the transitions between the same nodes. */
+/**
+ * Merges the states that a view does not distinguish, and the transitions between the same nodes.
+ */
 export function mergeStates({ states, edges }: StateGraph, view: GraphView): UnplacedGraph {
   const nodeOf: number[] = [];
   const members: GraphState[][] = [];
@@ -260,7 +262,8 @@ function furthest(graph: StateGraph, trace: Trace): readonly (readonly number[])
         ({ to }) => stateKey((graph.states[to] as { record: StateRecord }).record) === wanted,
       ),
     );
-    // Prefer edges with the same label, but accept others, because labels can differ in the order of message fields.
+    // Prefer edges with the same label, but accept others, because labels can differ in the order
+    // of message fields.
     const same = fitting.filter((edge) => edge.label === label);
     for (const { from, to } of same.length > 0 ? same : fitting) {
       if (!next.has(to)) next.set(to, [...(reached.get(from) ?? []), to]);

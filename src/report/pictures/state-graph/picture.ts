@@ -41,7 +41,8 @@ import {
 /** How to lay out a state graph. */
 export interface GraphPictureOptions {
   /**
-   * The states to merge. By default, the first of `all`, `charts` and `counts` that gives at most 300 nodes.
+   * The states to merge. By default, the first of `all`, `charts` and `counts` that gives at most
+   * 300 nodes.
    */
   readonly view?: GraphView | undefined;
   /** A trace of the same model to highlight. */
@@ -67,8 +68,9 @@ const widthMin = 460;
 /**
  * Lays out a state graph in layers by depth: every edge of a shortest path leads one layer down.
  *
- * Graphs with more than 300 states are merged. The size of a node then shows how many states it represents. If there
- * are still too many nodes, the picture shows the number of states at each depth.
+ * Graphs with more than 300 states are merged. The size of a node then shows how many states it
+ * represents. If there are still too many nodes, the picture shows the number of states at each
+ * depth.
  */
 export function graphPicture(graph: StateGraph, options: GraphPictureOptions = {}): GraphPicture {
   const { view, unplaced } = chosen(graph, options.view);

@@ -1,6 +1,6 @@
 /**
- * How JavaScript's built-in functions handle placeholders for unknown times and counters. A function that is missing
- * here may only get data without such placeholders.
+ * How JavaScript's built-in functions handle placeholders for unknown times and counters. A
+ * function that is missing here may only get data without such placeholders.
  */
 import { withParts } from '../../../protocol/values/copies.ts';
 import { isPlain, objectsIn } from '../../../protocol/values/object-kinds.ts';
@@ -29,8 +29,8 @@ import {
 export type Code = (this: unknown, ...given: unknown[]) => unknown;
 
 /**
- * One call of a built-in function such as `Array.prototype.map`. It is passed to the handler that makes the function
- * work with unknown times and counters.
+ * One call of a built-in function such as `Array.prototype.map`. It is passed to the handler that
+ * makes the function work with unknown times and counters.
  */
 export interface BuiltInCall {
   readonly self: unknown;
@@ -38,10 +38,14 @@ export interface BuiltInCall {
   readonly operators: Operators;
   /** Calls the built-in function itself. */
   readonly run: Code;
-  /** Wraps a callback so that its rewritten copy runs, which can compute with unknown times and counters. */
+  /**
+   * Wraps a callback so that its rewritten copy runs, which can compute with unknown times and
+   * counters.
+   */
   readonly follow: (callback: unknown) => Code;
   /**
-   * Aborts the user's code as unsupported, because the result would depend on the value of an unknown time or counter.
+   * Aborts the user's code as unsupported, because the result would depend on the value of an
+   * unknown time or counter.
    */
   readonly refuse: () => never;
 }
@@ -49,8 +53,9 @@ export interface BuiltInCall {
 type Rule = (call: BuiltInCall) => unknown;
 
 /**
- * Makes the handler for a built-in function that only moves values around, such as `concat`. The arguments from `from`
- * to before `until` are positions or options, so they must contain no unknown time or counter.
+ * Makes the handler for a built-in function that only moves values around, such as `concat`. The
+ * arguments from `from` to before `until` are positions or options, so they must contain no unknown
+ * time or counter.
  */
 const moving =
   (from = 0, until = from): Rule =>
@@ -58,8 +63,8 @@ const moving =
     mayHoldSymbols(given.slice(from, until)) ? refuse() : run(...given);
 
 /**
- * Extends the handler for a mutating method, such as `push`: the call is unsupported if the object lies outside the
- * state, as a constant or a cache does.
+ * Extends the handler for a mutating method, such as `push`: the call is unsupported if the object
+ * lies outside the state, as a constant or a cache does.
  */
 const changing =
   (rule: Rule): Rule =>
@@ -90,9 +95,9 @@ function signOf(operators: Operators, value: unknown): number {
 }
 
 /**
- * Makes the handler for a method that searches a list. Two different placeholders can stand for the same unknown time
- * or counter. So each item that equals the wanted value is first replaced by that value, and then the native method
- * finds it.
+ * Makes the handler for a method that searches a list. Two different placeholders can stand for the
+ * same unknown time or counter. So each item that equals the wanted value is first replaced by that
+ * value, and then the native method finds it.
  */
 const searching =
   (method: 'includes' | 'indexOf' | 'lastIndexOf'): Rule =>
@@ -105,8 +110,8 @@ const searching =
   };
 
 /**
- * Finds the key in a Map or a Set that equals `key`. Placeholders for unknown times and counters are compared by what
- * they stand for. Returns `key` if there is no such key.
+ * Finds the key in a Map or a Set that equals `key`. Placeholders for unknown times and counters
+ * are compared by what they stand for. Returns `key` if there is no such key.
  */
 export function knownKey(operators: Operators, collection: unknown, key: unknown): unknown {
   return [...(collection as Set<unknown>).keys()].find((one) => operators.isSame(one, key)) ?? key;
@@ -124,8 +129,8 @@ const extreme =
   };
 
 /**
- * The handler for `Number`, `isFinite` and `isNaN`. They treat all finite numbers alike, so they also work on the
- * reserved number that stands for an unknown time or counter.
+ * The handler for `Number`, `isFinite` and `isNaN`. They treat all finite numbers alike, so they
+ * also work on the reserved number that stands for an unknown time or counter.
  */
 const numeric: Rule = ({ given: [value], run, operators }) => run(operators.number(value));
 
@@ -141,8 +146,8 @@ const takingApart: Rule = ({ given, run, operators }) =>
   run(...given.map((one) => operators.whole(one)));
 
 /**
- * Uses a handler only if the call may involve a placeholder for an unknown time or counter. Otherwise the built-in
- * function runs as it is.
+ * Uses a handler only if the call may involve a placeholder for an unknown time or counter.
+ * Otherwise the built-in function runs as it is.
  */
 const ifSymbolic =
   (rule: Rule): Rule =>
@@ -154,8 +159,8 @@ const parsingNumber = ifSymbolic(({ given: [text, radix = 10], operators, refuse
 );
 
 /**
- * Makes the handler for a search in a string, such as `startsWith`. The wanted string must have no digits, so that it
- * can't match the digits of a placeholder for an unknown time or counter.
+ * Makes the handler for a search in a string, such as `startsWith`. The wanted string must have no
+ * digits, so that it can't match the digits of a placeholder for an unknown time or counter.
  */
 const scanning =
   (scan: (text: string, wanted: string) => boolean | readonly string[]): Rule =>
@@ -194,8 +199,8 @@ const stringifying = ifSymbolic(({ given, run, operators, refuse }) => {
 });
 
 /**
- * The handler for `JSON.parse`. Each placeholder for an unknown time or counter must come out unchanged, and not as a
- * part of a key or of another number.
+ * The handler for `JSON.parse`. Each placeholder for an unknown time or counter must come out
+ * unchanged, and not as a part of a key or of another number.
  */
 const parsingJson = ifSymbolic(({ given, run, refuse }) => {
   const data = given.length === 1 && typeof given[0] === 'string' ? run(...given) : refuse();
@@ -205,8 +210,8 @@ const parsingJson = ifSymbolic(({ given, run, refuse }) => {
 });
 
 /**
- * For each built-in object, the handlers that make its methods work with unknown times and counters. A key lists the
- * methods that share a handler.
+ * For each built-in object, the handlers that make its methods work with unknown times and
+ * counters. A key lists the methods that share a handler.
  */
 const rulesByOwner = (): readonly (readonly [object, Readonly<Record<string, Rule>>])[] => [
   [
@@ -269,8 +274,8 @@ const rulesByOwner = (): readonly (readonly [object, Readonly<Record<string, Rul
     Object,
     {
       'keys values entries freeze getPrototypeOf': takingApart,
-      // Only `Object.create(null)` is supported. Any other prototype could have getters, which would read unknown times
-      // and counters without being rewritten.
+      // Only `Object.create(null)` is supported. Any other prototype could have getters, which
+      // would read unknown times and counters without being rewritten.
       create: ({ given, run, operators }) =>
         given.length === 1 && given[0] === null ? run(null) : operators.unknownSyntax(),
       'setPrototypeOf defineProperties getOwnPropertyDescriptor getOwnPropertyDescriptors': ({
@@ -291,8 +296,8 @@ const rulesByOwner = (): readonly (readonly [object, Readonly<Record<string, Rul
         run(
           [...(entries as Iterable<unknown[]>)].map((entry) => [operators.key(entry[0]), entry[1]]),
         ),
-      // Compilers use `defineProperty` to set the names of functions and the fields of classes, so plain values are
-      // allowed.
+      // Compilers use `defineProperty` to set the names of functions and the fields of classes, so
+      // plain values are allowed.
       defineProperty: ({ given: [object, key, field], run, operators, refuse }) => {
         if (
           !isObject(field) ||
@@ -417,13 +422,14 @@ const rulesByOwner = (): readonly (readonly [object, Readonly<Record<string, Rul
 ];
 
 /**
- * Makes a map from each supported built-in function to the handler that makes it work with unknown times and counters.
+ * Makes a map from each supported built-in function to the handler that makes it work with unknown
+ * times and counters.
  */
 export function builtInRules(): ReadonlyMap<unknown, Rule> {
   const rules = new Map<unknown, Rule>();
   for (const [owner, byNames] of rulesByOwner()) {
-    // A method of arrays or strings converts a `this` of any other type. That conversion could take a placeholder for
-    // an unknown time or counter for a real length or for text.
+    // A method of arrays or strings converts a `this` of any other type. That conversion could take
+    // a placeholder for an unknown time or counter for a real length or for text.
     const suits = (self: unknown) =>
       owner === Array.prototype
         ? Array.isArray(self)

@@ -14,8 +14,8 @@ import type { Code } from './built-ins.ts';
 import type { Instrumenter } from './instrumenter.ts';
 
 /**
- * XState's creators of actions and guards. They only store their arguments, so they needn't be rewritten to handle
- * unknown times and counters.
+ * XState's creators of actions and guards. They only store their arguments, so they needn't be
+ * rewritten to handle unknown times and counters.
  */
 const creators = [
   'assign',
@@ -36,15 +36,16 @@ const creators = [
 ] as const;
 
 /**
- * The start of the message that reports code which puts a time or a counter into a name, such as the id of a timer. It
- * mentions leases and sessions because the ready-made servers name timers after them.
+ * The start of the message that reports code which puts a time or a counter into a name, such as
+ * the id of a timer. It mentions leases and sessions because the ready-made servers name timers
+ * after them.
  */
 export const needsFixedName =
   'needs a fixed name for a timer, lease, session, actor or event, but gets';
 
 /**
- * A copy of a model in which each function of a chart or a role is rewritten, so that it can take placeholders for
- * unknown times and counters.
+ * A copy of a model in which each function of a chart or a role is rewritten, so that it can take
+ * placeholders for unknown times and counters.
  */
 export function instrumentedModel(model: Model, instrumenter: Instrumenter): Model {
   const copier = new ChartCopier(instrumenter);
@@ -94,8 +95,9 @@ const each =
     mapFields(record, copy);
 
 /**
- * Copies charts, and replaces the user's functions with rewritten ones that can handle unknown times and counters. It
- * knows each place in a chart at which XState calls a function, and what XState does with the result.
+ * Copies charts, and replaces the user's functions with rewritten ones that can handle unknown
+ * times and counters. It knows each place in a chart at which XState calls a function, and what
+ * XState does with the result.
  */
 class ChartCopier {
   readonly #instrumenter: Instrumenter;
@@ -124,8 +126,8 @@ class ChartCopier {
   }
 
   /**
-   * Copies the logic of an actor, or checks its name. Promises, callbacks and observables stay as they are, because a
-   * check never runs their code.
+   * Copies the logic of an actor, or checks its name. Promises, callbacks and observables stay as
+   * they are, because a check never runs their code.
    */
   readonly #logic: Copy = (logic) => {
     const kind = knownKind(logic);
@@ -138,7 +140,8 @@ class ChartCopier {
   };
 
   /**
-   * Copies an `invoke` or the options of `spawn`, with their functions rewritten to handle unknown times and counters.
+   * Copies an `invoke` or the options of `spawn`, with their functions rewritten to handle unknown
+   * times and counters.
    */
   readonly #invoke: Copy = (invoke) => {
     const transitions = oneOrMany(this.#transition);
@@ -175,7 +178,10 @@ class ChartCopier {
   readonly #transition: Copy = (transition) =>
     copyFields(transition, { guard: this.#guard, actions: oneOrMany(this.#action) });
 
-  /** Copies an action. A plain function stays as it is, because a check only reads its text and never calls it. */
+  /**
+   * Copies an action. A plain function stays as it is, because a check only reads its text and
+   * never calls it.
+   */
   readonly #action: Copy = (action) =>
     typeof action === 'function' && !('resolve' in action) ? action : this.#reference(action);
 
@@ -186,7 +192,10 @@ class ChartCopier {
         )
       : this.#reference(guard);
 
-  /** Copies an action or a guard that is given by name, or that an XState creator such as `assign` has made. */
+  /**
+   * Copies an action or a guard that is given by name, or that an XState creator such as `assign`
+   * has made.
+   */
   #reference(used: unknown): unknown {
     const rules: Readonly<Record<string, Copy>> = {
       params: this.#data,
@@ -210,14 +219,14 @@ class ChartCopier {
   }
 
   /**
-   * Copies a value, or rewrites the function that computes it, where XState only stores the value or passes it on. So
-   * the value may contain placeholders for unknown times and counters.
+   * Copies a value, or rewrites the function that computes it, where XState only stores the value
+   * or passes it on. So the value may contain placeholders for unknown times and counters.
    */
   readonly #data: Copy = (given) => this.#computed(given, (result) => result);
 
   /**
-   * Copies a name, such as the id of a timer, or rewrites the function that computes it. A name must not contain an
-   * unknown time or counter.
+   * Copies a name, such as the id of a timer, or rewrites the function that computes it. A name
+   * must not contain an unknown time or counter.
    */
   readonly name: Copy = (given) =>
     this.#computed(given, (result) =>
@@ -225,23 +234,23 @@ class ChartCopier {
     );
 
   /**
-   * Copies a reference to an actor, such as the target of `sendTo`, or rewrites the function that computes it. If the
-   * reference is a name, it must not contain an unknown time or counter.
+   * Copies a reference to an actor, such as the target of `sendTo`, or rewrites the function that
+   * computes it. If the reference is a name, it must not contain an unknown time or counter.
    */
   readonly #address: Copy = (given) =>
     this.#computed(given, (result) => (isSymbolic(result) ? this.#refuseName(result) : result));
 
   /**
-   * Copies the description of a ready-made server, with a rewritten version of the function that says which requests a
-   * client sends again.
+   * Copies the description of a ready-made server, with a rewritten version of the function that
+   * says which requests a client sends again.
    */
   server({ connection, ...traits }: ServerTraits): ServerTraits {
     return { ...traits, connection: copyFields(connection, { resends: this.#data }) };
   }
 
   /**
-   * Wraps a function that lists the processes which a timer awaits. The wrapper runs the function's rewritten copy, and
-   * checks that these processes exist.
+   * Wraps a function that lists the processes which a timer awaits. The wrapper runs the function's
+   * rewritten copy, and checks that these processes exist.
    */
   processes(given: unknown, { processes }: Model): unknown {
     return this.#computed(given, (listed) => {
@@ -265,8 +274,8 @@ class ChartCopier {
   }
 
   /**
-   * Applies `finish` to a value. For a function, it returns a wrapper that runs the function's rewritten copy and
-   * applies `finish` to each result.
+   * Applies `finish` to a value. For a function, it returns a wrapper that runs the function's
+   * rewritten copy and applies `finish` to each result.
    */
   #computed(given: unknown, finish: Copy): unknown {
     if (typeof given !== 'function') return finish(given);
@@ -274,14 +283,14 @@ class ChartCopier {
       if (isObject(parts[0])) this.#adoptHelpers(parts[0]);
       return finish(this.#instrumenter.call(given, undefined, parts));
     };
-    // Keep the original function: its source text is read to guess which events a callback actor may send to a wildcard
-    // transition.
+    // Keep the original function: its source text is read to guess which events a callback actor
+    // may send to a wildcard transition.
     return Object.assign(compute, { original: given });
   }
 
   /**
-   * Lets rewritten code call the helpers that XState passes to it, such as `enqueue` and `check`. The actions and
-   * guards that these helpers receive are rewritten, too.
+   * Lets rewritten code call the helpers that XState passes to it, such as `enqueue` and `check`.
+   * The actions and guards that these helpers receive are rewritten, too.
    */
   #adoptHelpers({
     enqueue,

@@ -1,6 +1,7 @@
 /**
- * Runs the user's functions on placeholders for unknown times and counters, so that zones see each operation on such a
- * value. It makes rewritten copies of the functions, and handles the calls between them.
+ * Runs the user's functions on placeholders for unknown times and counters, so that zones see each
+ * operation on such a value. It makes rewritten copies of the functions, and handles the calls
+ * between them.
  */
 import {
   boundParts,
@@ -24,30 +25,30 @@ import { timeFrom } from './time-formats.ts';
 const globals = globalThis;
 
 /**
- * Calls rewritten copies of the user's functions, in which each operator calls `Operators`. When a function is first
- * called, it is compiled again from its own text, with the values of the variables around it. So the function can be in
- * any file, package or test.
+ * Calls rewritten copies of the user's functions, in which each operator calls `Operators`. When a
+ * function is first called, it is compiled again from its own text, with the values of the
+ * variables around it. So the function can be in any file, package or test.
  *
- * A proof rests on each copy doing what its original does. Where that isn't certain, the call is aborted as
- * unsupported.
+ * A proof rests on each copy doing what its original does. Where that isn't certain, the call is
+ * aborted as unsupported.
  */
 export class Instrumenter {
   readonly operators: Operators;
   /**
-   * What `Date.now()` means in the running code: whether it may be called, whether any code has called it, the
-   * placeholder for the unknown current time, and milliseconds to add to that time.
+   * What `Date.now()` means in the running code: whether it may be called, whether any code has
+   * called it, the placeholder for the unknown current time, and milliseconds to add to that time.
    */
   readonly clock = { isOn: false, isRead: false, symbol: 0, aheadMs: 0 };
   /**
-   * While this is true, charts and properties run their original functions instead of the rewritten ones. Their data
-   * must then have concrete times and counters.
+   * While this is true, charts and properties run their original functions instead of the rewritten
+   * ones. Their data must then have concrete times and counters.
    */
   isOff = false;
   /** How many functions were rewritten and compiled. It goes into the estimate of the work. */
   copyCount = 0;
   /**
-   * What the running property calls in place of the functions of its view, such as `view.process`. The map is cleared
-   * before each evaluation.
+   * What the running property calls in place of the functions of its view, such as `view.process`.
+   * The map is cleared before each evaluation.
    */
   readonly viewFunctions = new Map<object, object>();
   readonly #terms: Terms;
@@ -65,23 +66,25 @@ export class Instrumenter {
       if (typeof print === 'function') this.replace(print as Code, () => undefined);
   }
 
-  /** What `Date.now()` returns in the running code: the placeholder for the unknown current time. */
+  /**
+   * What `Date.now()` returns in the running code: the placeholder for the unknown current time.
+   */
   get time(): number {
     return this.#terms.add(this.clock.symbol, this.clock.aheadMs);
   }
 
   /**
-   * Makes rewritten code call `replacement` in place of `code`. Without a replacement, `code` runs as it is and isn't
-   * rewritten, which suits the functions of Faultline and XState.
+   * Makes rewritten code call `replacement` in place of `code`. Without a replacement, `code` runs
+   * as it is and isn't rewritten, which suits the functions of Faultline and XState.
    */
   replace(code: object, replacement = code): void {
     this.#copies.set(code, replacement as Code);
   }
 
   /**
-   * Runs `work` while the iterator of strings and `toString` of dates are wrapped to detect placeholders for unknown
-   * times and counters. Otherwise `[...text]` could take the digits of a placeholder apart, or an error could quote a
-   * placeholder's date, without any operator noticing.
+   * Runs `work` while the iterator of strings and `toString` of dates are wrapped to detect
+   * placeholders for unknown times and counters. Otherwise `[...text]` could take the digits of a
+   * placeholder apart, or an error could quote a placeholder's date, without any operator noticing.
    */
   guardingTexts<Value>(work: () => Value): Value {
     const { operators } = this;
@@ -103,9 +106,9 @@ export class Instrumenter {
   }
 
   /**
-   * Calls a function with arguments that may contain placeholders for unknown times and counters. If the function has a
-   * registered replacement, or is a built-in that `built-ins.ts` handles, that version runs. Otherwise a rewritten copy
-   * of the function runs.
+   * Calls a function with arguments that may contain placeholders for unknown times and counters.
+   * If the function has a registered replacement, or is a built-in that `built-ins.ts` handles,
+   * that version runs. Otherwise a rewritten copy of the function runs.
    */
   call(code: unknown, self: unknown, given: readonly unknown[]): unknown {
     if (this.isOff || typeof code !== 'function') return Reflect.apply(code as Code, self, given);
@@ -113,8 +116,8 @@ export class Instrumenter {
     if (copy !== undefined) return Reflect.apply(copy, self, given);
     const rule = this.#rules.get(code);
     if (rule === undefined) {
-      // In a process with actors, each actor has its own `getSnapshot` function, which is how an actor is recognized
-      // here.
+      // In a process with actors, each actor has its own `getSnapshot` function, which is how an
+      // actor is recognized here.
       if (isObject(self) && Object.hasOwn(self, 'getSnapshot') && isActor(self))
         this.#terms.giveUp('calls a method of an actor');
       if (sourceText(code).includes(rewrittenMark)) return Reflect.apply(code, self, given);
@@ -133,8 +136,8 @@ export class Instrumenter {
   }
 
   /**
-   * Wraps a function of the user, so that its rewritten copy runs even if the caller isn't rewritten, such as XState or
-   * `Array.prototype.map`.
+   * Wraps a function of the user, so that its rewritten copy runs even if the caller isn't
+   * rewritten, such as XState or `Array.prototype.map`.
    */
   follow(code: unknown): Code {
     const call = (self: unknown, given: readonly unknown[]) => this.call(code, self, given);
@@ -144,8 +147,8 @@ export class Instrumenter {
   }
 
   /**
-   * Prepares a call in rewritten code: returns a function that takes the arguments. Undefined if `code` is nullish, so
-   * that `f?.()` works.
+   * Prepares a call in rewritten code: returns a function that takes the arguments. Undefined if
+   * `code` is nullish, so that `f?.()` works.
    */
   callee(self: unknown, code: unknown, site: CodeSite): Code | undefined {
     if (code === undefined || code === null) return undefined;
@@ -160,7 +163,10 @@ export class Instrumenter {
     return this.time;
   }
 
-  /** Calls a native or bound function, which has no source text to rewrite, and which `built-ins.ts` doesn't handle. */
+  /**
+   * Calls a native or bound function, which has no source text to rewrite, and which `built-ins.ts`
+   * doesn't handle.
+   */
   #callHidden(code: Code, self: unknown, given: readonly unknown[]): unknown {
     const terms = this.#terms;
     if (code === globals.Date.now && this.clock.isOn) return this.#readClock();
@@ -176,14 +182,15 @@ export class Instrumenter {
     if (code.name === 'eval') this.operators.unknownSyntax();
     if (mayHoldSymbols([isStatic || self, given])) terms.refuse('may compute with', self, given);
     const result: unknown = Reflect.apply(code, self, given);
-    // A function that native code returns, such as the result of `Function(text)`, could reach any data unnoticed.
+    // A function that native code returns, such as the result of `Function(text)`, could reach any
+    // data unnoticed.
     if (typeof result === 'function') this.operators.unknownSyntax();
     return result;
   }
 
   /**
-   * The operator `new` for rewritten code. Sets, Maps and dates may get placeholders for unknown times and counters.
-   * For a class of the user, it instantiates the rewritten copy.
+   * The operator `new` for rewritten code. Sets, Maps and dates may get placeholders for unknown
+   * times and counters. For a class of the user, it instantiates the rewritten copy.
    */
   construct(type: Code, given: readonly unknown[], site: CodeSite): unknown {
     this.#terms.site = site;
@@ -210,12 +217,15 @@ export class Instrumenter {
     return Reflect.construct(type, given);
   }
 
-  /** The rewritten copy of a class, which rewritten code instantiates or extends in place of the original. */
+  /**
+   * The rewritten copy of a class, which rewritten code instantiates or extends in place of the
+   * original.
+   */
   baseClass(type: Code, site: CodeSite): Code {
     this.#terms.site = site;
     const text = sourceText(type);
-    // `new Error(message)` converts its message to a string, and that message may be a placeholder for an unknown time
-    // or counter.
+    // `new Error(message)` converts its message to a string, and that message may be a placeholder
+    // for an unknown time or counter.
     this.operators.hasSymbolicTexts ||= (type as unknown) === Error;
     if ((type as unknown) === Error || text.includes(rewrittenMark)) return type;
     if (isNative(type) || /\bstatic\s+#/.test(text)) this.operators.unknownSyntax();
@@ -238,8 +248,8 @@ export class Instrumenter {
   }
 
   /**
-   * Checks the value of `this` in rewritten code. A primitive is only allowed if the original runs in strict mode,
-   * because sloppy mode would replace it by an object.
+   * Checks the value of `this` in rewritten code. A primitive is only allowed if the original runs
+   * in strict mode, because sloppy mode would replace it by an object.
    */
   receiver(self: unknown, site: CodeSite): unknown {
     if (Object(self) === self) return self;
@@ -249,15 +259,18 @@ export class Instrumenter {
   }
 
   /**
-   * Aborts the user's code as unsupported unless the original function runs in strict mode, as every rewritten copy
-   * does.
+   * Aborts the user's code as unsupported unless the original function runs in strict mode, as
+   * every rewritten copy does.
    */
   #requireStrictMode(code: object): void {
     if (scriptsOfFunctions()?.(code)?.isStrict() !== true)
       this.#terms.giveUp('needs "use strict" at the start of the file that it calls');
   }
 
-  /** `Object.getPrototypeOf`, which rewritten code calls to find the class that the original class extends. */
+  /**
+   * `Object.getPrototypeOf`, which rewritten code calls to find the class that the original class
+   * extends.
+   */
   parentOf(object: object): unknown {
     return Object.getPrototypeOf(object);
   }
@@ -292,9 +305,9 @@ export class Instrumenter {
   }
 
   /**
-   * The variable by which a recursive function calls itself. In a function expression, the name always means that
-   * function. In a declaration, the name is an outer variable, and the call is unsupported if that variable now holds
-   * something else.
+   * The variable by which a recursive function calls itself. In a function expression, the name
+   * always means that function. In a declaration, the name is an outer variable, and the call is
+   * unsupported if that variable now holds something else.
    */
   #ownVariable(code: object, name: string): { readonly name: string; readonly value: unknown } {
     const [outer] = variablesAround(code, [name]);
@@ -317,7 +330,10 @@ export class Instrumenter {
     }
   }
 
-  /** Marks all objects that are reachable from a value as lying outside the state, so that code may not change them. */
+  /**
+   * Marks all objects that are reachable from a value as lying outside the state, so that code may
+   * not change them.
+   */
   markOutside(value: unknown): void {
     const { outside } = this.operators;
     for (const open = [value]; open.length > 0;) {
@@ -331,8 +347,8 @@ export class Instrumenter {
 }
 
 /**
- * Gives the rewritten copy of a function or a class the current properties of its original, such as static members.
- * Returns whether that was possible.
+ * Gives the rewritten copy of a function or a class the current properties of its original, such as
+ * static members. Returns whether that was possible.
  */
 function copyProperties(original: object, copy: object): boolean {
   const keys = new Set([...Reflect.ownKeys(original), ...Reflect.ownKeys(copy)]);
@@ -346,8 +362,8 @@ function copyProperties(original: object, copy: object): boolean {
 }
 
 /**
- * Whether the prototype of a class still has exactly the members that the class's source text defines. `copied` is the
- * prototype of a fresh copy that was compiled from that text.
+ * Whether the prototype of a class still has exactly the members that the class's source text
+ * defines. `copied` is the prototype of a fresh copy that was compiled from that text.
  */
 function hasWrittenMembers(type: Code, copied: object): boolean {
   const parsed = parseFunction(type)!;
@@ -370,8 +386,8 @@ function hasWrittenMembers(type: Code, copied: object): boolean {
 }
 
 /**
- * Whether a method closes over the same values as a class. Equal source text doesn't prove that the method belongs to
- * the class, because a factory gives all its classes the same text.
+ * Whether a method closes over the same values as a class. Equal source text doesn't prove that the
+ * method belongs to the class, because a factory gives all its classes the same text.
  */
 function hasScopeOf(type: Code, method: object): boolean {
   const names = rewrite(parseFunction(method)!).names;
@@ -386,8 +402,8 @@ function hasScopeOf(type: Code, method: object): boolean {
 }
 
 /**
- * The values that an object holds, including the variables that its getters close over. Test runners and compilers
- * define the exports of a module as getters.
+ * The values that an object holds, including the variables that its getters close over. Test
+ * runners and compilers define the exports of a module as getters.
  */
 function heldBy(object: object): readonly unknown[] {
   if (isCollection(object)) return membersOf(object);

@@ -1,6 +1,7 @@
 /**
- * Lets the user's code compute with placeholders for unknown times and counters. Rewritten code calls these functions
- * in place of JavaScript's operators. A comparison of such placeholders splits the zone into a part for each answer.
+ * Lets the user's code compute with placeholders for unknown times and counters. Rewritten code
+ * calls these functions in place of JavaScript's operators. A comparison of such placeholders
+ * splits the zone into a part for each answer.
  */
 import { isProxy } from '../../../engine/functions/function-internals.ts';
 import { isCollection, isDate, isPlain, membersOf } from '../../../protocol/values/object-kinds.ts';
@@ -16,7 +17,10 @@ import {
 } from '../terms.ts';
 import { hasIsoSymbol, orderedTimes, primitiveOf, scaled, timeInIsoText } from './time-formats.ts';
 
-/** JavaScript's own operators, for values that contain no placeholder for an unknown time or counter. */
+/**
+ * JavaScript's own operators, for values that contain no placeholder for an unknown time or
+ * counter.
+ */
 const plainOperators: Readonly<Record<string, (left: number, right: number) => unknown>> = {
   '+': (left, right) => left + right,
   '-': (left, right) => left - right,
@@ -39,8 +43,8 @@ const plainOperators: Readonly<Record<string, (left: number, right: number) => u
 };
 
 /**
- * Whether code could reach a function or a placeholder for an unknown time or counter through a value. True for any
- * instance of a class, which may hide both.
+ * Whether code could reach a function or a placeholder for an unknown time or counter through a
+ * value. True for any instance of a class, which may hide both.
  */
 export function mayHoldSymbols(value: unknown, seen?: Set<object>): boolean {
   if (!isObject(value)) return typeof value === 'function' || isSymbolic(value);
@@ -55,30 +59,37 @@ export function mayHoldSymbols(value: unknown, seen?: Set<object>): boolean {
 }
 
 /**
- * JavaScript's operators for values that may be placeholders for unknown times and counters. Each method is exact
- * whatever the placeholders stand for, or else aborts the user's code as unsupported.
+ * JavaScript's operators for values that may be placeholders for unknown times and counters. Each
+ * method is exact whatever the placeholders stand for, or else aborts the user's code as
+ * unsupported.
  */
 export class Operators {
   readonly terms: Terms;
   /**
-   * The objects that outlast a call of the user's code and aren't part of a state: constants, caches and modules. Code
-   * may not change them.
+   * The objects that outlast a call of the user's code and aren't part of a state: constants,
+   * caches and modules. Code may not change them.
    */
   readonly outside = new WeakSet<object>();
   /**
-   * Maps each class and its prototype to their rewritten copies, and back. An original and its copy count as the same
-   * object.
+   * Maps each class and its prototype to their rewritten copies, and back. An original and its copy
+   * count as the same object.
    */
   readonly classCopies = new WeakMap<object, object>();
   /** The tables in which a coverage tool counts the lines that have run. */
   readonly coverageCounts = new WeakSet<object>();
-  /** The operand of the last {@link isTruthy}. Rewritten code reads it as the result of `&&` and `||`. */
+  /**
+   * The operand of the last {@link isTruthy}. Rewritten code reads it as the result of `&&` and
+   * `||`.
+   */
   tested: unknown;
-  /** The operand of the last {@link increment}. Rewritten code reads it as the result of `x++` and `x--`. */
+  /**
+   * The operand of the last {@link increment}. Rewritten code reads it as the result of `x++` and
+   * `x--`.
+   */
   beforeIncrement: unknown;
   /**
-   * Whether a placeholder for an unknown time or counter has ever been converted to a string. From then on, any string
-   * may contain the digits of a placeholder.
+   * Whether a placeholder for an unknown time or counter has ever been converted to a string. From
+   * then on, any string may contain the digits of a placeholder.
    */
   hasSymbolicTexts = false;
 
@@ -158,7 +169,10 @@ export class Operators {
     );
   }
 
-  /** The operator `===`, for values that may be or contain placeholders for unknown times and counters. */
+  /**
+   * The operator `===`, for values that may be or contain placeholders for unknown times and
+   * counters.
+   */
   isSame(one: unknown, other: unknown): boolean {
     if (typeof one !== typeof other) return false;
     if (typeof one === 'number') return this.terms.isEqual(one, other as number);
@@ -166,8 +180,9 @@ export class Operators {
       return this.#isSameText(one as string, other as string);
     if (other !== undefined && this.classCopies.get(one as object) === other) return true;
     if (!isObject(one) || !isObject(other)) return one === other;
-    // A stored state remembers which of its own objects are identical. But if it contains a constant object of the
-    // user's code, it stores a copy. So `===` between such a constant and equal data has no reliable answer.
+    // A stored state remembers which of its own objects are identical. But if it contains a
+    // constant object of the user's code, it stores a copy. So `===` between such a constant and
+    // equal data has no reliable answer.
     const isData = isCollection(one) || (isPlain(one) && !Object.hasOwn(one, 'constructor'));
     if (isData && (one === other ? this.outside.has(one) : this.isSameData(one, other)))
       this.terms.giveUp('asks whether two equal objects are the same one');
@@ -184,7 +199,10 @@ export class Operators {
     return this.terms.isEqual(this.number(one), this.number(other));
   }
 
-  /** Whether two values are equal as JSON, in any order of keys. Sets and Maps of the same size count as equal. */
+  /**
+   * Whether two values are equal as JSON, in any order of keys. Sets and Maps of the same size
+   * count as equal.
+   */
   isSameData(one: unknown, other: unknown): boolean {
     if (Object.is(one, other)) return true;
     if (!isObject(one) || !isObject(other)) return this.isSame(one, other);
@@ -198,8 +216,9 @@ export class Operators {
   }
 
   /**
-   * Compares two strings that may contain placeholders for unknown times and counters, such as `job-${id}` and `job-7`.
-   * They are equal if their numbers are equal, and all other characters are the same.
+   * Compares two strings that may contain placeholders for unknown times and counters, such as
+   * `job-${id}` and `job-7`. They are equal if their numbers are equal, and all other characters
+   * are the same.
    */
   #isSameText(one: string, other: string): boolean {
     if (one === other) return true;
@@ -222,8 +241,8 @@ export class Operators {
   }
 
   /**
-   * Divides a string into runs of digits and the runs between them. Each placeholder for an unknown time or counter
-   * counts as one whole run of digits.
+   * Divides a string into runs of digits and the runs between them. Each placeholder for an unknown
+   * time or counter counts as one whole run of digits.
    */
   piecesOf(text: string): readonly string[] {
     const symbols = text.match(symbolInText) ?? [];
@@ -241,8 +260,8 @@ export class Operators {
   }
 
   /**
-   * Converts a value to a number, like `Number`. A placeholder for an unknown time or counter stays as it is. Other
-   * data that may contain a placeholder aborts the user's code as unsupported.
+   * Converts a value to a number, like `Number`. A placeholder for an unknown time or counter stays
+   * as it is. Other data that may contain a placeholder aborts the user's code as unsupported.
    */
   number(given: unknown): number {
     const value = primitiveOf(given);
@@ -253,8 +272,9 @@ export class Operators {
   }
 
   /**
-   * Converts a value to a string, like `String`. A placeholder for an unknown time or counter appears as the digits of
-   * its reserved number. An object that may contain a placeholder aborts the user's code as unsupported.
+   * Converts a value to a string, like `String`. A placeholder for an unknown time or counter
+   * appears as the digits of its reserved number. An object that may contain a placeholder aborts
+   * the user's code as unsupported.
    */
   text(value: unknown): string {
     if (Array.isArray(value)) return value.map((item) => this.text(item ?? '')).join();
@@ -265,8 +285,8 @@ export class Operators {
   }
 
   /**
-   * Returns a value whose keys or items are about to be read. A string that contains an unknown time or counter aborts
-   * the user's code as unsupported, because its characters are unknown.
+   * Returns a value whose keys or items are about to be read. A string that contains an unknown
+   * time or counter aborts the user's code as unsupported, because its characters are unknown.
    */
   whole<Value>(value: Value): Value {
     if (isObject(value) && Object.hasOwn(value, Symbol.iterator) && this.outside.has(value))
@@ -281,8 +301,9 @@ export class Operators {
   }
 
   /**
-   * The key with which to read `object[key]`. If `key` contains a placeholder for an unknown time or counter, this is
-   * the object's own key that equals it in the current zone, or else a key that the object lacks.
+   * The key with which to read `object[key]`. If `key` contains a placeholder for an unknown time
+   * or counter, this is the object's own key that equals it in the current zone, or else a key that
+   * the object lacks.
    */
   keyIn(object: unknown, key: unknown): PropertyKey {
     if (!isSymbolic(key) || !isObject(object) || !isPlain(object) || isProxy(object))
@@ -292,26 +313,28 @@ export class Operators {
   }
 
   /**
-   * Checks a key that is about to be written. It must not contain a time or a counter: objects sort their integer keys,
-   * so such a key would have no definite position.
+   * Checks a key that is about to be written. It must not contain a time or a counter: objects sort
+   * their integer keys, so such a key would have no definite position.
    */
   key(key: unknown): PropertyKey {
-    // A JavaScript Symbol as the key is unsupported: the engine itself calls the function under a key such as
-    // `Symbol.iterator`, and would bypass the rewritten version of that function.
+    // A JavaScript Symbol as the key is unsupported: the engine itself calls the function under a
+    // key such as `Symbol.iterator`, and would bypass the rewritten version of that function.
     return typeof key === 'symbol' ? this.unknownSyntax() : this.methodKey(key);
   }
 
   /**
-   * Checks that the computed key of a method contains no unknown time or counter. Unlike {@link key}, it allows
-   * `Symbol.iterator` and the like, because the method is rewritten along with the code around it.
+   * Checks that the computed key of a method contains no unknown time or counter. Unlike
+   * {@link key}, it allows `Symbol.iterator` and the like, because the method is rewritten along
+   * with the code around it.
    */
   methodKey(key: unknown): PropertyKey {
     return mayHoldSymbols(key) ? this.terms.refuse('makes a key from', key) : (key as PropertyKey);
   }
 
   /**
-   * Checks a key in a destructuring pattern. The destructured value isn't known here. So `length` and indices are
-   * unsupported once any string may contain an unknown time or counter, because they could read its characters.
+   * Checks a key in a destructuring pattern. The destructured value isn't known here. So `length`
+   * and indices are unsupported once any string may contain an unknown time or counter, because
+   * they could read its characters.
    */
   patternKey(key: unknown): PropertyKey {
     if (/^(?:length|\d+)$/.test(String(this.key(key))) && this.hasSymbolicTexts)
@@ -320,8 +343,8 @@ export class Operators {
   }
 
   /**
-   * The target of an assignment to `object[written]`. Setting its `value` checks that zones can represent the write,
-   * and then performs the write.
+   * The target of an assignment to `object[written]`. Setting its `value` checks that zones can
+   * represent the write, and then performs the write.
    */
   place(object: Record<PropertyKey, unknown>, written: unknown): { value: unknown } {
     const key = this.key(written);
@@ -343,15 +366,19 @@ export class Operators {
     return delete object[this.keyIn(object, key)];
   }
 
-  /** Aborts the user's code if it is about to change an object outside the state, such as a constant or a cache. */
+  /**
+   * Aborts the user's code if it is about to change an object outside the state, such as a constant
+   * or a cache.
+   */
   requireOwn(object: unknown): void {
     if (this.outside.has(object as object)) this.changeOutside();
   }
 
   /**
-   * Passes on an error that a `catch` or a `finally` is about to get, but aborts the user's code for a `TypeError`,
-   * `ReferenceError` or `RangeError`. JavaScript may have thrown such an error only because the code was rewritten: for
-   * example, for a private field of the original class, or for a write that fails silently outside strict mode.
+   * Passes on an error that a `catch` or a `finally` is about to get, but aborts the user's code
+   * for a `TypeError`, `ReferenceError` or `RangeError`. JavaScript may have thrown such an error
+   * only because the code was rewritten: for example, for a private field of the original class, or
+   * for a write that fails silently outside strict mode.
    */
   catchable(error: unknown): unknown {
     const isOfEngine =
@@ -375,9 +402,9 @@ export function isNumeral(text: string): boolean {
 }
 
 /**
- * Whether it is safe to store a placeholder for an unknown time or counter in a field of this object. A placeholder is
- * a huge reserved number. A typed array would round that number, and a regular expression would use it as a real
- * position if it is stored in `lastIndex`.
+ * Whether it is safe to store a placeholder for an unknown time or counter in a field of this
+ * object. A placeholder is a huge reserved number. A typed array would round that number, and a
+ * regular expression would use it as a real position if it is stored in `lastIndex`.
  */
 function mayKeepSymbols(object: object): boolean {
   return !ArrayBuffer.isView(object) && !(object instanceof RegExp);

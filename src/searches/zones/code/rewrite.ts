@@ -1,7 +1,7 @@
 /**
- * Rewrites the source text of a user's function, so that each operation that can look at a value, such as `a < b`,
- * calls a method of `Operators`, which can handle unknown times and counters. All other code only moves values around,
- * and runs as it was written.
+ * Rewrites the source text of a user's function, so that each operation that can look at a value,
+ * such as `a < b`, calls a method of `Operators`, which can handle unknown times and counters. All
+ * other code only moves values around, and runs as it was written.
  */
 import {
   childNodes,
@@ -13,25 +13,28 @@ import { memoize } from '../../../base/maps.ts';
 import type { CodeSite } from '../cases.ts';
 import type { Operators } from './operators.ts';
 
-/** A comment that marks each function and class in rewritten code, so that none is rewritten twice. */
+/**
+ * A comment that marks each function and class in rewritten code, so that none is rewritten twice.
+ */
 export const rewrittenMark = `/*${'reports'.toUpperCase()}*/`;
 
 /**
- * The names by which rewritten code refers to the `Operators`, the `Instrumenter` and the list of source positions for
- * error messages. They are unusual letters, so that they don't clash with the user's names.
+ * The names by which rewritten code refers to the `Operators`, the `Instrumenter` and the list of
+ * source positions for error messages. They are unusual letters, so that they don't clash with the
+ * user's names.
  */
 export const addedNames = ['ℴ', 'ℛ', 'ℒ'] as const;
 const [operators, instrumenter, sites] = addedNames;
 
 /**
- * The name of a temporary variable in rewritten code, for a value that is needed twice. One variable is enough, because
- * no other code runs between the two uses.
+ * The name of a temporary variable in rewritten code, for a value that is needed twice. One
+ * variable is enough, because no other code runs between the two uses.
  */
 export const heldName = 'ℋ';
 
 /**
- * The source text of a function after it was rewritten to handle unknown times and counters, with all that is needed to
- * compile that text.
+ * The source text of a function after it was rewritten to handle unknown times and counters, with
+ * all that is needed to compile that text.
  */
 export interface Rewritten {
   /** The rewritten function, as an expression. */
@@ -40,25 +43,26 @@ export interface Rewritten {
   /** The names of the outer variables that the function may use. */
   readonly names: readonly string[];
   /**
-   * The name by which the function refers to itself, if it does. The rewritten function gets that name as one more
-   * outer variable.
+   * The name by which the function refers to itself, if it does. The rewritten function gets that
+   * name as one more outer variable.
    */
   readonly ownName: string | undefined;
   /**
-   * Whether the function would silently behave differently outside strict mode. Rewritten functions always run in
-   * strict mode.
+   * Whether the function would silently behave differently outside strict mode. Rewritten functions
+   * always run in strict mode.
    */
   readonly needsStrictMode: boolean;
 }
 
 /**
- * Rewrites the source text of a function or a class, so that its operators and calls can handle placeholders for
- * unknown times and counters.
+ * Rewrites the source text of a function or a class, so that its operators and calls can handle
+ * placeholders for unknown times and counters.
  */
 export const rewrite = memoize((parsed: ParsedFunction): Rewritten => {
   const writer = new Rewriter(parsed);
   const { root } = parsed;
-  // The syntax node of a method begins at its parameters, so the keyword `function` has to be added.
+  // The syntax node of a method begins at its parameters, so the keyword `function` has to be
+  // added.
   const isMethod = root.type === 'FunctionExpression' && parsed.textOf(root).startsWith('(');
   const start = isMethod ? `${root.async ? 'async ' : ''}function${root.generator ? '*' : ''}` : '';
   const free = parsed.variables.filter((one) => parsed.isFree(one) && one.name !== 'arguments');
@@ -72,8 +76,9 @@ export const rewrite = memoize((parsed: ParsedFunction): Rewritten => {
 });
 
 /**
- * The name by which a function refers to itself, if it does. `isFree` misses that name, because the text of a function
- * declaration parses as an expression, in which the name is a variable of its own.
+ * The name by which a function refers to itself, if it does. `isFree` misses that name, because the
+ * text of a function declaration parses as an expression, in which the name is a variable of its
+ * own.
  */
 function ownNameOf(parsed: ParsedFunction): string | undefined {
   const id = parsed.root.type === 'FunctionExpression' ? parsed.root.id : undefined;
@@ -83,9 +88,9 @@ function ownNameOf(parsed: ParsedFunction): string | undefined {
 }
 
 /**
- * Whether a node means something else outside strict mode. There, a function in a block is visible after that block,
- * and `arguments` follows the parameters. The value of `this` is tested when the code runs. All other differences are
- * errors in strict mode.
+ * Whether a node means something else outside strict mode. There, a function in a block is visible
+ * after that block, and `arguments` follows the parameters. The value of `this` is tested when the
+ * code runs. All other differences are errors in strict mode.
  * Source: ECMAScript, annex C.
  */
 function dependsOnMode(parsed: ParsedFunction, node: SyntaxNode): boolean {
@@ -161,7 +166,10 @@ class Rewriter {
     MetaProperty: (node) => this.#refusal(node),
   };
 
-  /** The source text of a syntax node that needs no change itself, with each of its children rewritten. */
+  /**
+   * The source text of a syntax node that needs no change itself, with each of its children
+   * rewritten.
+   */
   #copy(node: SyntaxNode): string {
     let text = '';
     let start = node.start;
@@ -173,8 +181,8 @@ class Rewriter {
   }
 
   /**
-   * Rewrites a child of a syntax node according to how the node uses the child: as a condition, as the target of an
-   * assignment, or as a value to convert.
+   * Rewrites a child of a syntax node according to how the node uses the child: as a condition, as
+   * the target of an assignment, or as a value to convert.
    */
   #part(node: SyntaxNode, child: SyntaxNode): string {
     const is = (field: string) => Reflect.get(node, field) === child;
@@ -199,9 +207,9 @@ class Rewriter {
   }
 
   /**
-   * Rewrites the expression after `extends`. For the outermost class, the new code takes the base class from the
-   * original class instead of evaluating the expression. Variables that only that expression uses are gone once the
-   * class is defined.
+   * Rewrites the expression after `extends`. For the outermost class, the new code takes the base
+   * class from the original class instead of evaluating the expression. Variables that only that
+   * expression uses are gone once the class is defined.
    */
   #baseClass(node: SyntaxNode, base: SyntaxNode): string {
     const site = this.#site(base);
@@ -211,8 +219,8 @@ class Rewriter {
   }
 
   /**
-   * Rewrites the key of a field or a method in an object literal or a class. For a computed key, the new code verifies
-   * that the key contains no unknown time or counter.
+   * Rewrites the key of a field or a method in an object literal or a class. For a computed key,
+   * the new code verifies that the key contains no unknown time or counter.
    */
   #ownKey(node: NodeOf<'Property'>): string {
     const { key, value, computed } = node;
@@ -257,8 +265,8 @@ class Rewriter {
   }
 
   /**
-   * Rewrites the target of an assignment. `first` evaluates the target's object and key, and `again` refers to the same
-   * target without evaluating them twice, as `+=` needs.
+   * Rewrites the target of an assignment. `first` evaluates the target's object and key, and
+   * `again` refers to the same target without evaluating them twice, as `+=` needs.
    */
   #place(node: SyntaxNode): readonly [first: string, again: string] {
     if (node.type === 'Identifier' && this.#parsed.isFree(node))
@@ -290,7 +298,8 @@ class Rewriter {
     if (node.type === 'MemberExpression') return this.#member(node, objectOf(node));
     if (node.type !== 'CallExpression') return this.#value(node);
     const { callee } = node;
-    // In `(a?.b)()`, the parentheses end the optional chain, and yet `a` is `this`. That form isn't supported.
+    // In `(a?.b)()`, the parentheses end the optional chain, and yet `a` is `this`. That form isn't
+    // supported.
     if (callee.type === 'ChainExpression') return this.#refusal(node);
     const isMember = callee.type === 'MemberExpression';
     const selfAndCode =
@@ -312,8 +321,8 @@ class Rewriter {
   }
 
   /**
-   * Rewrites `this` or `arguments`. They are unsupported in an arrow function that takes them from the code around it,
-   * because the rewritten function is compiled without that code.
+   * Rewrites `this` or `arguments`. They are unsupported in an arrow function that takes them from
+   * the code around it, because the rewritten function is compiled without that code.
    */
   #ofOwnCall(node: SyntaxNode): string {
     const owners = ['FunctionExpression', 'FunctionDeclaration', 'ClassBody'];
@@ -336,8 +345,9 @@ class Rewriter {
   }
 
   /**
-   * The source text for a call of a method of `Operators`. An extra last argument notes which expression of the user is
-   * running, for error messages. It comes last so that the operands can't overwrite that note.
+   * The source text for a call of a method of `Operators`. An extra last argument notes which
+   * expression of the user is running, for error messages. It comes last so that the operands can't
+   * overwrite that note.
    */
   #call(method: keyof Operators, node: SyntaxNode, ...operands: readonly string[]): string {
     return ` ${operators}.${method}(${[...operands, `${operators}.terms.site = ${this.#site(node)}`].join()})`;
@@ -349,7 +359,10 @@ class Rewriter {
   }
 }
 
-/** Whether a syntax node reads all keys or items of its child, as a spread, a destructuring or `for…in` does. */
+/**
+ * Whether a syntax node reads all keys or items of its child, as a spread, a destructuring or
+ * `for…in` does.
+ */
 function isTakenApart(node: SyntaxNode, child: SyntaxNode): boolean {
   if (node.type === 'VariableDeclarator')
     return node.id.type === 'ObjectPattern' && node.init === child;
@@ -357,8 +370,8 @@ function isTakenApart(node: SyntaxNode, child: SyntaxNode): boolean {
 }
 
 /**
- * Wraps an expression in a call instead of parentheses. In code without semicolons, a statement that began with a
- * parenthesis would continue the line before it.
+ * Wraps an expression in a call instead of parentheses. In code without semicolons, a statement
+ * that began with a parenthesis would continue the line before it.
  */
 function enclosed(expression: string): string {
   return ` ${operators}.same((${expression}))`;

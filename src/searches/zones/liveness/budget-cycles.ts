@@ -1,6 +1,7 @@
 /**
- * The counters of budgets are a part of each discrete state, so the graph of zones has no cycle through a step that spends
- * a budget. But the protocol may have one. This file tells whether that is possible.
+ * The counters of budgets are a part of each discrete state, so the graph of zones has no cycle
+ * through a step that spends a budget. But the protocol may have one. This file tells whether that
+ * is possible.
  */
 import type { Buchi } from '../../../engine/explore/liveness/buchi.ts';
 import { acceptingCycles } from '../../../engine/explore/liveness/fair-components.ts';
@@ -12,8 +13,8 @@ import type { ZoneGraph } from '../zone-graph.ts';
 import type { Vertex } from './components.ts';
 
 /**
- * Whether a step that spends a budget may lie on a cycle that violates a property. It only compares processes and
- * messages, without their times and counters, so it never misses such a cycle.
+ * Whether a step that spends a budget may lie on a cycle that violates a property. It only compares
+ * processes and messages, without their times and counters, so it never misses such a cycle.
  */
 export function* maySpendInCycle(
   graph: ZoneGraph,

@@ -1,4 +1,7 @@
-/** Divides zones into cells, in which neither the predicates of a property nor the enabled fair actions change. */
+/**
+ * Divides zones into cells, in which neither the predicates of a property nor the enabled fair
+ * actions change.
+ */
 import { TimerNames } from '../../../engine/reference/reference-records.ts';
 import { actionType } from '../../../engine/system/action.ts';
 import { fairClassesOf, type ProcessFairness } from '../../../engine/verdict/fairness.ts';
@@ -26,18 +29,24 @@ import {
 } from '../zone.ts';
 
 /**
- * Roughly how many microseconds it takes to make a cell, to test it for one fair action, and to make an edge between
- * two cells.
+ * Roughly how many microseconds it takes to make a cell, to test it for one fair action, and to
+ * make an edge between two cells.
  */
 const workOf = { cell: 10, offer: 2, link: 4 };
 
 /** Roughly how many entries of a zone's matrix each operation handles in a microsecond. */
 const boundsPerWork = { overlapTest: 100, subtraction: 1000, stepLink: 20, waitLink: 10 };
 
-/** Roughly how many bytes an edge between two cells takes, and how many more for each bound of its zone. */
+/**
+ * Roughly how many bytes an edge between two cells takes, and how many more for each bound of its
+ * zone.
+ */
 const bytesOf = { link: 500, bound: 4 };
 
-/** A part of a stored zone in which neither a property's predicates nor the enabled fair actions change. */
+/**
+ * A part of a stored zone in which neither a property's predicates nor the enabled fair actions
+ * change.
+ */
 export interface Cell {
   readonly node: ZoneNode;
   readonly variables: readonly ZoneVariable[];
@@ -45,8 +54,9 @@ export interface Cell {
   /** A bit for each predicate of the property, set if that predicate is true in the cell. */
   readonly label: number;
   /**
-   * Whether the truth of the property's predicates in this cell was guessed, because they compare times that were
-   * rounded to seconds. Another cell then covers the same values with the other guess.
+   * Whether the truth of the property's predicates in this cell was guessed, because they compare
+   * times that were rounded to seconds. Another cell then covers the same values with the other
+   * guess.
    */
   readonly isGuessed?: boolean;
   /** The sets of actions that fairness demands, and that are enabled everywhere in the cell. */
@@ -54,8 +64,8 @@ export interface Cell {
 }
 
 /**
- * An edge between two cells: a step of the model, the passing of one millisecond (`wait`), or a stuttering step
- * (`stay`).
+ * An edge between two cells: a step of the model, the passing of one millisecond (`wait`), or a
+ * stuttering step (`stay`).
  */
 export interface CellLink {
   readonly kind: 'step' | 'wait' | 'stay';
@@ -68,15 +78,16 @@ export interface CellLink {
 }
 
 /**
- * A set of actions to which one fairness assumption applies, such as the deliveries of a message. If the actions
- * contain times or counters, this stands for one such set for each value of `variables`.
+ * A set of actions to which one fairness assumption applies, such as the deliveries of a message.
+ * If the actions contain times or counters, this stands for one such set for each value of
+ * `variables`.
  */
 export interface ZoneClass {
   readonly isStrong: boolean;
   readonly variables: readonly ZoneVariable[];
   /**
-   * The type of the actions and their sender. Two sets of actions that contain unknown times or counters can only turn
-   * out to be the same set if they agree on this.
+   * The type of the actions and their sender. Two sets of actions that contain unknown times or
+   * counters can only turn out to be the same set if they agree on this.
    */
   readonly family: string;
   readonly process: string | undefined;
@@ -87,8 +98,8 @@ export interface ZoneClass {
 }
 
 /**
- * The parts of a zone search that the check of liveness reads: its stored zones, and the means to compute steps and
- * evaluate properties.
+ * The parts of a zone search that the check of liveness reads: its stored zones, and the means to
+ * compute steps and evaluate properties.
  */
 export interface SearchedZones {
   readonly steps: SymbolicSteps;
@@ -98,19 +109,22 @@ export interface SearchedZones {
 }
 
 /**
- * The graph of cells for one liveness property. Once the zone search is complete, each real run is a path in this
- * graph.
+ * The graph of cells for one liveness property. Once the zone search is complete, each real run is
+ * a path in this graph.
  */
 export class CellGraph {
   /** An estimate of the microseconds spent on this graph and on the searches in it. */
   work = 0;
   /** An estimate of the bytes that the edges between cells take. */
   bytes = 0;
-  /** Whether the graph may lack runs, because a step has thrown an error or has led outside the stored zones. */
+  /**
+   * Whether the graph may lack runs, because a step has thrown an error or has led outside the
+   * stored zones.
+   */
   hasGap = false;
   /**
-   * Whether time passes without end in each fair run. That needs fairness for ticks, and for each delivery and timeout
-   * that a tick may have to wait for.
+   * Whether time passes without end in each fair run. That needs fairness for ticks, and for each
+   * delivery and timeout that a tick may have to wait for.
    */
   readonly hasEndlessTime: boolean;
   readonly zones: SearchedZones;
@@ -166,8 +180,9 @@ export class CellGraph {
   });
 
   /**
-   * Whether taking an edge satisfies the fairness assumption for a set of actions: the edge may take one of these
-   * actions, or, for weak fairness, it restarts the timer or the actor that they belong to.
+   * Whether taking an edge satisfies the fairness assumption for a set of actions: the edge may
+   * take one of these actions, or, for weak fairness, it restarts the timer or the actor that they
+   * belong to.
    */
   serves({ edge }: CellLink, one: ZoneClass): boolean {
     if (edge === undefined) return false;
@@ -187,8 +202,8 @@ export class CellGraph {
   }
 
   /**
-   * Whether a cell may enable fair actions that its `enabled` doesn't list. A cycle through such a cell may be unfair
-   * in a later round, so it can't serve as a livelock.
+   * Whether a cell may enable fair actions that its `enabled` doesn't list. A cycle through such a
+   * cell may be unfair in a later round, so it can't serve as a livelock.
    */
   readonly hasHiddenActions = memoize(({ node, zone }: Cell) =>
     [...this.#expansionOf(node).errors, ...this.#unsureEdgesOf(node)].some(
@@ -203,9 +218,9 @@ export class CellGraph {
   }
 
   /**
-   * The sets of actions under a fairness assumption to which an edge's action belongs, each with the zone in which the
-   * edge is enabled. Timers with weak fairness are left out if time passes without end: time can't pass a due timer, so
-   * these fire anyway.
+   * The sets of actions under a fairness assumption to which an edge's action belongs, each with
+   * the zone in which the edge is enabled. Timers with weak fairness are left out if time passes
+   * without end: time can't pass a due timer, so these fire anyway.
    */
   #offersOf({ effect, zone }: ZoneEdge) {
     return this.classesOf(effect)
@@ -243,8 +258,8 @@ export class CellGraph {
       const zones = [...new Set(own.map(({ zone }) => zone))];
       cells = cells.flatMap((cell) => this.#split(cell, [one], zones));
     }
-    // A livelock must avoid the values for which zones can't tell whether a fair action is enabled, so these values get
-    // their own cells.
+    // A livelock must avoid the values for which zones can't tell whether a fair action is enabled,
+    // so these values get their own cells.
     for (const { zone } of this.#unsureEdgesOf(node))
       cells = cells.flatMap((cell) => this.#split(cell, [], [zone]));
     this.work += cells.length * (workOf.cell + workOf.offer * offers.length);
@@ -252,7 +267,8 @@ export class CellGraph {
   });
 
   /**
-   * Splits a cell into the parts in which some sets of fair actions (`classes`) are enabled, and the rest.
+   * Splits a cell into the parts in which some sets of fair actions (`classes`) are enabled, and
+   * the rest.
    *
    * @param zones - The zones in which these actions are enabled.
    */
@@ -261,8 +277,8 @@ export class CellGraph {
     for (const zone of zones) {
       const before = new Set(rest);
       rest = rest.flatMap((part) => zoneWithout(part, zone));
-      // Add the subtraction of zones to the estimate of the work. It dominates if the state has many variables for
-      // times.
+      // Add the subtraction of zones to the estimate of the work. It dominates if the state has
+      // many variables for times.
       const newCount = rest.filter((part) => !before.has(part)).length;
       this.work +=
         (before.size * zone.length) / boundsPerWork.overlapTest +

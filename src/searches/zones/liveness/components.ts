@@ -1,9 +1,10 @@
 /**
- * Looks for the cycles of cells in which a fair run could violate a property forever. If there are none, the property
- * holds.
+ * Looks for the cycles of cells in which a fair run could violate a property forever. If there are
+ * none, the property holds.
  *
- * Source: Emerson & Lei, "Modalities for model checking", 1987, for fairness. Herbreteau, Srivathsan & Walukiewicz,
- * "Efficient emptiness check for timed Büchi automata", 2010, for times that are never renewed.
+ * Source: Emerson & Lei, "Modalities for model checking", 1987, for fairness. Herbreteau,
+ * Srivathsan & Walukiewicz, "Efficient emptiness check for timed Büchi automata", 2010, for times
+ * that are never renewed.
  */
 import type { Buchi } from '../../../engine/explore/liveness/buchi.ts';
 import { sureStates } from '../../../engine/explore/liveness/find-lasso.ts';
@@ -14,9 +15,10 @@ import type { Cell, CellGraph, CellLink, ZoneClass } from './cells.ts';
 import { holdsTimeUp } from '../zone-graph.ts';
 
 /**
- * Roughly how many microseconds it takes to add a vertex or an edge to the graph that pairs cells with the states of
- * the property's automaton. The `flow` entries are for finding out how times and counters change along a set of cycles:
- * once for the set, for each edge, and for each variable of each edge.
+ * Roughly how many microseconds it takes to add a vertex or an edge to the graph that pairs cells
+ * with the states of the property's automaton. The `flow` entries are for finding out how times and
+ * counters change along a set of cycles: once for the set, for each edge, and for each variable of
+ * each edge.
  */
 const workOf = { vertex: 1, productArc: 0.5, flow: 10, flowArc: 2, flowVariable: 0.25 };
 
@@ -24,8 +26,8 @@ const workOf = { vertex: 1, productArc: 0.5, flow: 10, flowArc: 2, flowVariable:
 const direction = { up: 1, down: 2, both: 3 };
 
 /**
- * A vertex of the graph in which liveness is checked: a cell, paired with a state of the Büchi automaton that accepts
- * the violations of the property.
+ * A vertex of the graph in which liveness is checked: a cell, paired with a state of the Büchi
+ * automaton that accepts the violations of the property.
  */
 export interface Vertex {
   readonly id: number;
@@ -34,14 +36,15 @@ export interface Vertex {
   readonly isAccepting: boolean;
   readonly arcs: VertexArc[];
   /**
-   * The previous vertex on a shortest path from the vertex at which all runs begin. Undefined for that first vertex.
+   * The previous vertex on a shortest path from the vertex at which all runs begin. Undefined for
+   * that first vertex.
    */
   readonly parent: Vertex | undefined;
 }
 
 /**
- * An edge of the graph in which liveness is checked: a move from one cell to another, taken together with a step of the
- * property's Büchi automaton.
+ * An edge of the graph in which liveness is checked: a move from one cell to another, taken
+ * together with a step of the property's Büchi automaton.
  */
 export interface VertexArc {
   readonly from: Vertex;
@@ -50,15 +53,16 @@ export interface VertexArc {
 }
 
 /**
- * Builds the graph that pairs each cell with the states of the automaton that accepts the violations of a property.
- * Returns its vertices in breadth-first order.
+ * Builds the graph that pairs each cell with the states of the automaton that accepts the
+ * violations of a property. Returns its vertices in breadth-first order.
  */
 export function* productOfCells(cells: CellGraph, automaton: Buchi): Pausable<readonly Vertex[]> {
   const all: Vertex[] = [
     { id: 0, cell: cells.root, state: -1, isAccepting: false, arcs: [], parent: undefined },
   ];
   const known = new Map<Cell, Vertex[]>();
-  // `all` is the queue of the breadth-first search: the loop also visits the vertices that it appends.
+  // `all` is the queue of the breadth-first search: the loop also visits the vertices that it
+  // appends.
   for (const from of all) {
     const states = from.parent ? statesAfter(automaton, from) : automaton.initial;
     for (const link of states.length === 0 ? [] : cells.linksOf(from.cell)) {
@@ -98,8 +102,8 @@ export function violatedAmong(vertices: readonly Vertex[], automaton: Buchi): re
 }
 
 /**
- * Finds the cycles that a fair run could follow forever while it violates the property. Each result is the edges of one
- * strongly connected component.
+ * Finds the cycles that a fair run could follow forever while it violates the property. Each result
+ * is the edges of one strongly connected component.
  */
 export function* suspectComponents(
   cells: CellGraph,
@@ -117,8 +121,8 @@ export function* suspectComponents(
 }
 
 /**
- * Takes the edges of a strongly connected component, and removes edges that a fair, violating run inside that component
- * can take only finitely often. Returns the remaining edges.
+ * Takes the edges of a strongly connected component, and removes edges that a fair, violating run
+ * inside that component can take only finitely often. Returns the remaining edges.
  */
 export function repeatableAmong(
   cells: CellGraph,
@@ -127,8 +131,8 @@ export function repeatableAmong(
   cells.work += arcs.length;
   if (!arcs.some(({ from }) => from.isAccepting)) return [];
   const hasWait = arcs.some(({ link }) => link.kind === 'wait');
-  // A cycle in which no time passes is unfair, unless its own steps keep time from passing, as a timer with the delay 0
-  // does.
+  // A cycle in which no time passes is unfair, unless its own steps keep time from passing, as a
+  // timer with the delay 0 does.
   if (cells.hasEndlessTime && !hasWait && !arcs.every(stopsClocks)) return arcs.filter(stopsClocks);
   const flow = new ValueFlow(arcs);
   cells.work +=
@@ -156,9 +160,10 @@ function stopsClocks({ link: { edge, from } }: VertexArc): boolean {
 }
 
 /**
- * Whether an edge changes the times or ids in a set of actions that fairness demands, for example by losing the message
- * that they would deliver. The actions then count as different ones, so the old ones aren't postponed forever. But if
- * the times and ids only take finitely many values, the same actions recur, and strong fairness still applies.
+ * Whether an edge changes the times or ids in a set of actions that fairness demands, for example
+ * by losing the message that they would deliver. The actions then count as different ones, so the
+ * old ones aren't postponed forever. But if the times and ids only take finitely many values, the
+ * same actions recur, and strong fairness still applies.
  */
 function replaces(
   { from, link: { to, update } }: VertexArc,
@@ -185,8 +190,8 @@ function componentsIn(arcs: readonly VertexArc[]): VertexArc[][] {
 }
 
 /**
- * Builds a graph in compressed sparse rows from the edges `from[i]` → `to[i]`, and finds the strongly connected
- * component of each node.
+ * Builds a graph in compressed sparse rows from the edges `from[i]` → `to[i]`, and finds the
+ * strongly connected component of each node.
  */
 function numberedComponents(count: number, from: readonly number[], to: readonly number[]) {
   const offsets = new Int32Array(count + 1);
@@ -203,9 +208,10 @@ function numberedComponents(count: number, from: readonly number[], to: readonly
 }
 
 /**
- * Finds out how times and counters change while a run stays in a strongly connected component of cells: which variables
- * can take only finitely many values, and which counters only move in one direction. It builds a data-flow graph with
- * one node, called a place, for each variable of each vertex.
+ * Finds out how times and counters change while a run stays in a strongly connected component of
+ * cells: which variables can take only finitely many values, and which counters only move in one
+ * direction. It builds a data-flow graph with one node, called a place, for each variable of each
+ * vertex.
  */
 class ValueFlow {
   readonly #firstPlaces = new Map<Vertex, number>();
@@ -213,8 +219,8 @@ class ValueFlow {
   /** For each variable at each vertex, 1 if it may take infinitely many values. */
   readonly #isMoving: Uint8Array;
   /**
-   * The numbers of the strongly connected components, in the graph of how values flow between variables, that stand for
-   * a single counter which only rises or only falls.
+   * The numbers of the strongly connected components, in the graph of how values flow between
+   * variables, that stand for a single counter which only rises or only falls.
    */
   readonly #monotonic: ReadonlySet<number>;
 
@@ -241,8 +247,9 @@ class ValueFlow {
       }
     }
     const { components, offsets, targets } = numberedComponents(count, from, to);
-    // The variables in one component of the data-flow graph pass a value around in a cycle. This says for each
-    // component whether that value rises or falls. A value that is copied in from outside the component may do both.
+    // The variables in one component of the data-flow graph pass a value around in a cycle. This
+    // says for each component whether that value rises or falls. A value that is copied in from
+    // outside the component may do both.
     const changes = new Uint8Array(count);
     const sizes = new Int32Array(count);
     const open = [...inSummaries];
@@ -274,14 +281,17 @@ class ValueFlow {
     return this.#firstPlaces.get(vertex)! + index;
   }
 
-  /** Whether a variable takes only finitely many values in a run that stays on the analyzed cycles forever. */
+  /**
+   * Whether a variable takes only finitely many values in a run that stays on the analyzed cycles
+   * forever.
+   */
   isSteady(vertex: Vertex, index: number): boolean {
     return this.#isMoving[this.#placeOf(vertex, index)] === 0;
   }
 
   /**
-   * Whether an edge is disabled once the time or counter at `index` is high enough, as `retries` is in `retries < 5`.
-   * With a negative `sign`: once it is low enough.
+   * Whether an edge is disabled once the time or counter at `index` is high enough, as `retries` is
+   * in `retries < 5`. With a negative `sign`: once it is low enough.
    */
   isLimited({ from, link: { zone } }: VertexArc, index: number, sign: number): boolean {
     const { variables } = from.cell;
@@ -293,8 +303,8 @@ class ValueFlow {
   }
 
   /**
-   * Whether an edge moves a counter toward a limit that disables the edge, as with `retries < 5`, and no other edge of
-   * the analyzed cycles moves the counter back.
+   * Whether an edge moves a counter toward a limit that disables the edge, as with `retries < 5`,
+   * and no other edge of the analyzed cycles moves the counter back.
    */
   countsToLimit(arc: VertexArc): boolean {
     const { sources, offsets } = arc.link.update;

@@ -1,7 +1,8 @@
 /**
- * Looks for a real livelock in the cycles of cells that may violate a liveness property. It takes steps with concrete
- * times and counters, until one round of a cycle has only added constants to these values. If adding those constants
- * again and again can never disable a step of the round, the round can repeat forever.
+ * Looks for a real livelock in the cycles of cells that may violate a liveness property. It takes
+ * steps with concrete times and counters, until one round of a cycle has only added constants to
+ * these values. If adding those constants again and again can never disable a step of the round,
+ * the round can repeat forever.
  */
 import type { Pausable } from '../../../engine/explore/pausable.ts';
 import { isDeliverable } from '../../../engine/reference/reference-state.ts';
@@ -17,102 +18,105 @@ import type { CellGraph, CellLink } from './cells.ts';
 import { repeatableAmong, type Vertex, type VertexArc } from './components.ts';
 
 /**
- * One state of a run with concrete times: its `vertex` (a cell and a state of the property's automaton), and the value
- * of each time and counter.
+ * One state of a run with concrete times: its `vertex` (a cell and a state of the property's
+ * automaton), and the value of each time and counter.
  */
 interface Visit {
   readonly vertex: Vertex;
   readonly point: readonly number[];
   /**
-   * How the run got here: its previous state, the milliseconds that passed in that state, and the edge that it then
-   * took.
+   * How the run got here: its previous state, the milliseconds that passed in that state, and the
+   * edge that it then took.
    */
   readonly last?: { readonly visit: Visit; readonly ms: number; readonly arc: VertexArc };
   readonly depth: number;
 }
 
 /**
- * How one attempt to find a livelock chooses which steps to take and how late, by the type of the step. A run that
- * always chooses in the same way soon repeats itself.
+ * How one attempt to find a livelock chooses which steps to take and how late, by the type of the
+ * step. A run that always chooses in the same way soon repeats itself.
  */
 interface WalkPolicy {
   readonly isLate: (type: string) => boolean;
   /**
-   * Whether the run takes steps of this type even if it needs them neither for fairness nor to reach a cycle that may
-   * violate the property.
+   * Whether the run takes steps of this type even if it needs them neither for fairness nor to
+   * reach a cycle that may violate the property.
    */
   readonly likes: (type: string) => boolean;
   readonly noise: () => number;
 }
 
 /**
- * Each attempt to find a livelock may take this many microseconds more than the one before. Some livelocks are long: a
- * 100 ms poll beside a 45 s lease needs over 1,000 steps.
+ * Each attempt to find a livelock may take this many microseconds more than the one before. Some
+ * livelocks are long: a 100 ms poll beside a 45 s lease needs over 1,000 steps.
  */
 const walkWork = 15_000;
 /**
- * When a run returns to a cell in which it has been before, this many of its latest stays there are tried as the start
- * of a round that repeats forever.
+ * When a run returns to a cell in which it has been before, this many of its latest stays there are
+ * tried as the start of a round that repeats forever.
  */
 const recentVisits = 4;
 
 /**
- * This many attempts to find a livelock make no random choices. The first half of them deliver messages as early as
- * possible, and the second half as late as possible.
+ * This many attempts to find a livelock make no random choices. The first half of them deliver
+ * messages as early as possible, and the second half as late as possible.
  */
 const fixedWalks = 4;
 
 /**
- * A run that looks for a livelock takes the step with the lowest cost. Every `period`-th random run adds up to `max` to
- * each cost, so that it leaves the usual paths.
+ * A run that looks for a livelock takes the step with the lowest cost. Every `period`-th random run
+ * adds up to `max` to each cost, so that it leaves the usual paths.
  */
 const costNoise = { period: 3, max: 20 };
 
 /**
- * The base costs of the choices inside a cycle that may violate the property. A run takes the cheapest: a step that is
- * fair or of a type that this run favors, then letting time pass, then any other step. The gaps are so wide that all
- * other costs only break ties.
+ * The base costs of the choices inside a cycle that may violate the property. A run takes the
+ * cheapest: a step that is fair or of a type that this run favors, then letting time pass, then any
+ * other step. The gaps are so wide that all other costs only break ties.
  */
 const innerCost = { wantedStep: -2e9, wait: -1e9, otherStep: -1e8 };
 
 /**
- * Among otherwise equal steps, a run prefers one that it can take at once, and then one that leads to an accepting
- * state of the property's automaton.
+ * Among otherwise equal steps, a run prefers one that it can take at once, and then one that leads
+ * to an accepting state of the property's automaton.
  */
 const tieCost = { delay: 0.5, accepting: -0.25 };
 
 /**
- * On the way to a cycle that may violate the property, each earlier use of a step adds this to the step's cost, so that
- * the run doesn't go in circles.
+ * On the way to a cycle that may violate the property, each earlier use of a step adds this to the
+ * step's cost, so that the run doesn't go in circles.
  */
 const repeatCost = { wantedStep: 0.1, other: 1 };
 
 /**
- * Roughly how many microseconds it takes to extend a run by one step, to compute when a step is possible, and to test
- * whether a step can repeat forever.
+ * Roughly how many microseconds it takes to extend a run by one step, to compute when a step is
+ * possible, and to test whether a step can repeat forever.
  */
 const workOf = { visit: 5, waits: 3, repeatTest: 2 };
 
 /**
- * Roughly how many items are handled in a microsecond: entries of a zone's matrix for `waits` and `repeatTest`, and
- * steps of a cycle for `round`.
+ * Roughly how many items are handled in a microsecond: entries of a zone's matrix for `waits` and
+ * `repeatTest`, and steps of a cycle for `round`.
  */
 const itemsPerWork = { waits: 50, repeatTest: 25, round: 10 };
 
 /**
- * Searches for a real livelock that violates one property, by trying runs with concrete times along the cycles of cells
- * that may violate it.
+ * Searches for a real livelock that violates one property, by trying runs with concrete times along
+ * the cycles of cells that may violate it.
  */
 export class Livelocks {
   readonly #cells: CellGraph;
   readonly #runs: RealRuns;
   readonly #root: Vertex;
   readonly #inner: ReadonlySet<VertexArc>;
-  /** The vertices that lie on a cycle that may violate the property, with those nearest to the initial state first. */
+  /**
+   * The vertices that lie on a cycle that may violate the property, with those nearest to the
+   * initial state first.
+   */
   readonly #targets: readonly Vertex[];
   /**
-   * For each vertex that can reach a cycle that may violate the property, the number of edges to the nearest such
-   * cycle.
+   * For each vertex that can reach a cycle that may violate the property, the number of edges to
+   * the nearest such cycle.
    */
   readonly #distances = new Map<Vertex, number>();
   readonly #random = new Random(1);
@@ -140,8 +144,8 @@ export class Livelocks {
   }
 
   /**
-   * Makes the `index`-th attempt to find a livelock, and returns the livelock if it succeeds. The first attempts choose
-   * their steps by simple fixed rules, and later ones randomly.
+   * Makes the `index`-th attempt to find a livelock, and returns the livelock if it succeeds. The
+   * first attempts choose their steps by simple fixed rules, and later ones randomly.
    */
   *attempt(index: number): Pausable<PointRun | undefined> {
     const policy = this.#policy(index);
@@ -212,9 +216,9 @@ export class Livelocks {
   }
 
   /**
-   * The states at which an attempt to find a livelock begins: the initial state, or the end of a run that was computed
-   * to lead toward a cycle that may violate the property. Such a run can hit a narrow window of time that choosing step
-   * by step would miss.
+   * The states at which an attempt to find a livelock begins: the initial state, or the end of a
+   * run that was computed to lead toward a cycle that may violate the property. Such a run can hit
+   * a narrow window of time that choosing step by step would miss.
    */
   #entries(index: number): readonly Visit[] {
     const rank =
@@ -230,9 +234,9 @@ export class Livelocks {
   }
 
   /**
-   * Replays a run with concrete times in the graph that pairs zones with the states of the property's automaton.
-   * Several paths may match, so it returns the end of each. The last is the nearest to a cycle that may violate the
-   * property.
+   * Replays a run with concrete times in the graph that pairs zones with the states of the
+   * property's automaton. Several paths may match, so it returns the end of each. The last is the
+   * nearest to a cycle that may violate the property.
    */
   #follow({ start, steps }: PointRun): readonly Visit[] {
     let visits: readonly Visit[] = [{ vertex: this.#root, point: start, depth: 0 }];
@@ -255,8 +259,8 @@ export class Livelocks {
   }
 
   /**
-   * The states in which a run can be after some time has passed without a step. That time is split wherever the run
-   * enters another cell, and each clock runs at a constant rate.
+   * The states in which a run can be after some time has passed without a step. That time is split
+   * wherever the run enters another cell, and each clock runs at a constant rate.
    */
   #afterWait(visits: readonly Visit[], { before, after }: PointStep): readonly Visit[] {
     const end = after[nowIndex]!;
@@ -284,16 +288,16 @@ export class Livelocks {
   }
 
   /**
-   * The values of times and counters with which an edge between two cells really ends in its target cell, if no clock
-   * drifts.
+   * The values of times and counters with which an edge between two cells really ends in its target
+   * cell, if no clock drifts.
    */
   readonly #exactly = memoize(({ zone, update, to }: CellLink) => ({
     zone: beforeUpdate(zone, update, to.zone),
   }));
 
   /**
-   * The fewest and the most milliseconds that may pass before a run takes an edge from its current state. Undefined if
-   * the run can't take that edge.
+   * The fewest and the most milliseconds that may pass before a run takes an edge from its current
+   * state. Undefined if the run can't take that edge.
    */
   #waitsFor(
     { point, vertex }: Visit,
@@ -355,7 +359,10 @@ export class Livelocks {
     return this.#cells.zones.steps.waits.later(point, ms);
   }
 
-  /** For each timer and each message in flight in a state of a run, the milliseconds until its deadline. */
+  /**
+   * For each timer and each message in flight in a state of a run, the milliseconds until its
+   * deadline.
+   */
   #countdownsOf({ vertex, point }: Visit): readonly number[] {
     const { driftMs, clocks } = this.#cells.zones.steps.waits;
     return vertex.cell.variables.flatMap(({ field }, at) =>
@@ -364,9 +371,10 @@ export class Livelocks {
   }
 
   /**
-   * Remembers a state of the run, and returns an earlier state such that the steps between the two can repeat forever.
-   * It tries the earlier states with the same vertex and countdowns: the latest few, and to find long rounds, one whose
-   * position is a power of two, as in Brent's cycle detection.
+   * Remembers a state of the run, and returns an earlier state such that the steps between the two
+   * can repeat forever. It tries the earlier states with the same vertex and countdowns: the latest
+   * few, and to find long rounds, one whose position is a power of two, as in Brent's cycle
+   * detection.
    */
   #roundStart(visit: Visit, visits: Map<string, Visit[]>): Visit | undefined {
     const alike = visits.getOrInsertComputed(
@@ -405,8 +413,8 @@ export class Livelocks {
       if (spanIn(zone, this.#later(visit, waited), moved)[1] < Infinity) return false;
       if ((waited > 0 || link.kind === 'wait') && deadlines.some((one) => moved[one.end]! < ms))
         return false;
-      // A comparison of times in whole seconds depends on where a second begins. So it is only sure to give the same
-      // answer in each round if the round takes whole seconds.
+      // A comparison of times in whole seconds depends on where a second begins. So it is only sure
+      // to give the same answer in each round if the round takes whole seconds.
       if (link.edge?.guesses.length && ms % 1000 !== 0) return false;
       moved = link.update.sources.map((source) => moved[source]!);
       arcs.add(arc);
@@ -451,9 +459,9 @@ export class Livelocks {
 }
 
 /**
- * Whether a real run can take an edge between two cells whenever its times and counters meet the edge's conditions.
- * That is uncertain if the edge takes a message from a summary, or if the truth of the property's predicates in the
- * target cell was guessed.
+ * Whether a real run can take an edge between two cells whenever its times and counters meet the
+ * edge's conditions. That is uncertain if the edge takes a message from a summary, or if the truth
+ * of the property's predicates in the target cell was guessed.
  */
 function isExact({ edge, to }: CellLink): boolean {
   if (edge?.mergesCopies === true && hasDueSummary(edge.target)) return false;
@@ -461,8 +469,9 @@ function isExact({ edge, to }: CellLink): boolean {
 }
 
 /**
- * Whether a state has a summary of deliverable messages with deadlines. A summary keeps only the latest deadline of its
- * messages, so zones may let time pass beyond an earlier deadline, which a real run can't.
+ * Whether a state has a summary of deliverable messages with deadlines. A summary keeps only the
+ * latest deadline of its messages, so zones may let time pass beyond an earlier deadline, which a
+ * real run can't.
  */
 function hasDueSummary({ parts: { globalPart, messages } }: DiscreteState): boolean {
   return messages.some(
@@ -486,8 +495,8 @@ function visitsUpTo(end: Visit, depth: number): readonly Visit[] {
 }
 
 /**
- * The lowest and the highest integer k for which `point + k × direction` is in a zone. If there is no such k, the first
- * result is greater than the second.
+ * The lowest and the highest integer k for which `point + k × direction` is in a zone. If there is
+ * no such k, the first result is greater than the second.
  */
 function spanIn(
   zone: Zone,

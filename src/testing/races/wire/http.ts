@@ -13,7 +13,10 @@ export const httpProtocol: WireProtocol = {
 /** The body of a streamed response, after the client has received the response's head. */
 interface Stream {
   readonly head: string;
-  /** The number of body bytes still to come. Infinity if the body is chunked, or ends with the connection. */
+  /**
+   * The number of body bytes still to come. Infinity if the body is chunked, or ends with the
+   * connection.
+   */
   leftLength: number;
 }
 
@@ -22,10 +25,14 @@ class HttpSession implements Session {
   #isHead = false;
   #stream: Stream | undefined;
   /**
-   * Whether the next response is treated as a stream: its head is the reply, and its body follows in separate steps.
+   * Whether the next response is treated as a stream: its head is the reply, and its body follows
+   * in separate steps.
    */
   #startsStream = false;
-  /** If the message that `messageLength` last measured is a part of a stream, the label for that part. */
+  /**
+   * If the message that `messageLength` last measured is a part of a stream, the label for that
+   * part.
+   */
   #partLabel: string | undefined;
   /** The head of a request whose body waits for "100 Continue". */
   #expecting: Buffer | undefined;

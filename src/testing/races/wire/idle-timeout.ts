@@ -3,11 +3,13 @@ import { idleTransaction, readsServerClock } from './wire-notes.ts';
 import type { ServerLink, Session } from './wire-protocol.ts';
 
 /**
- * A server's timeouts for idle sessions. They can't follow the tasks' clock, so the search only adds a note if one
- * would have expired.
+ * A server's timeouts for idle sessions. They can't follow the tasks' clock, so the search only
+ * adds a note if one would have expired.
  */
 export class IdleTimeout {
-  /** The timeout for a session that is idle inside a transaction. 0 or Infinity if there is none. */
+  /**
+   * The timeout for a session that is idle inside a transaction. 0 or Infinity if there is none.
+   */
   ms = 0;
   /** The timeout for any idle session. 0 or Infinity if there is none. */
   sessionMs = 0;
@@ -18,7 +20,10 @@ export class IdleTimeout {
     this.#lastReply = { schedule: currentHost(), passedMs: passedMs() };
   }
 
-  /** Adds a note if the session has been idle for longer than a timeout. Call this when its next request arrives. */
+  /**
+   * Adds a note if the session has been idle for longer than a timeout. Call this when its next
+   * request arrives.
+   */
   check({ passedMs, note }: ServerLink, { isInTransaction }: Session, label: string): void {
     // Each schedule starts its clock at 0.
     const sinceMs = this.#lastReply.schedule === currentHost() ? this.#lastReply.passedMs : 0;

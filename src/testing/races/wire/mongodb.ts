@@ -34,7 +34,10 @@ export const mongodbProtocol: WireProtocol = {
 type Document = Readonly<Record<string, unknown>>;
 
 const upkeep = /^(?:hello|ismaster|ping|sasl\w+|authenticate|buildinfo|endsessions|killcursors)$/i;
-/** Commands that use only the collection that they name. Any other command may conflict with everything. */
+/**
+ * Commands that use only the collection that they name. Any other command may conflict with
+ * everything.
+ */
 const usesOneCollection = /^(?:find|findAndModify|insert|update|delete|count|distinct)$/;
 /** The fields of a command that its label in a diagram shows. */
 const shownFields = ['filter', 'query', 'update', 'updates', 'deletes', 'documents', 'pipeline'];
@@ -50,8 +53,8 @@ class MongodbSession implements Session {
   }
 
   /**
-   * The sessions that have an open transaction, each with the time that the tasks had skipped when the transaction
-   * began.
+   * The sessions that have an open transaction, each with the time that the tasks had skipped when
+   * the transaction began.
    */
   get #transactions(): Map<string, number> {
     return this.#link.shared(() => new Map<string, number>());
@@ -120,8 +123,8 @@ class MongodbSession implements Session {
   }
 
   async exchange({ wire, bytes }: OutgoingRequest): Promise<readonly Buffer[]> {
-    // The reply to `hello` contains the server's time. Only the application's `hello` has a session id, not the
-    // driver's own.
+    // The reply to `hello` contains the server's time. Only the application's `hello` has a session
+    // id, not the driver's own.
     const isOwnHello = /^(?:hello|ismaster)$/i.test(wire.label) && bytes.includes('lsid\0');
     const advice =
       (wire.kind === 'step' || isOwnHello) &&
@@ -159,7 +162,8 @@ class MongodbSession implements Session {
 
   timeoutOf({ waitsFor }: WireRequest, bytes: Buffer): ServerTimeout | undefined {
     const { maxTimeMS: ms } = bodyOf(bytes);
-    // A cursor's wait for data needs no timeout here, because the driver polls again when it expires.
+    // A cursor's wait for data needs no timeout here, because the driver polls again when it
+    // expires.
     const isLimited = waitsFor === 'lock' && typeof ms === 'number' && ms > 0;
     return isLimited ? { ms, isInterruptible: false } : undefined;
   }
@@ -181,8 +185,8 @@ class MongodbSession implements Session {
   }
 
   async areBlocked(ports: readonly number[]): Promise<boolean | undefined> {
-    // Without an open transaction, no write is blocked. Don't ask the server: a retried write keeps its
-    // `writeConflicts` count after the transaction has ended.
+    // Without an open transaction, no write is blocked. Don't ask the server: a retried write keeps
+    // its `writeConflicts` count after the transaction has ended.
     if (this.#transactions.size === 0) return false;
     const question = encoded({ currentOp: 1, $ownOps: 1, $db: 'admin' }, 0);
     const [reply] = await this.#link.ask(question, () => true);
@@ -213,7 +217,10 @@ function inflated(message: Buffer): Buffer {
   ]);
 }
 
-/** The command or reply in a message, with its sequences of documents as fields. Empty if it can't be read. */
+/**
+ * The command or reply in a message, with its sequences of documents as fields. Empty if it can't
+ * be read.
+ */
 function bodyOf(sent: Buffer): Document {
   const message = inflated(sent);
   const body: Record<string, unknown> = {};
@@ -230,7 +237,9 @@ function bodyOf(sent: Buffer): Document {
   return body;
 }
 
-/** Parses enough of a BSON document for a label. It stops at the first field of an unsupported type. */
+/**
+ * Parses enough of a BSON document for a label. It stops at the first field of an unsupported type.
+ */
 function documentAt(bytes: Buffer, start: number): Document {
   const document: Record<string, unknown> = {};
   for (let at = start + 4; bytes[at] !== 0;) {
@@ -243,7 +252,9 @@ function documentAt(bytes: Buffer, start: number): Document {
   return document;
 }
 
-/** Parses one BSON value, and returns it with its size in bytes. Undefined for an unsupported type. */
+/**
+ * Parses one BSON value, and returns it with its size in bytes. Undefined for an unsupported type.
+ */
 function fieldAt(bytes: Buffer, type: number, at: number): readonly [unknown, number] | undefined {
   const size = () => bytes.readInt32LE(at);
   switch (type) {

@@ -1,12 +1,15 @@
-// Makes MySQL and MariaDB follow the tasks' clock. A session's variable `timestamp` is what now() returns, also in
-// defaults, triggers and views. This file sets that variable, and reports the requests that depend on the clock in
-// another way. Source: MySQL's manual, "Date and Time Functions".
+// Makes MySQL and MariaDB follow the tasks' clock. A session's variable `timestamp` is what now()
+// returns, also in defaults, triggers and views. This file sets that variable, and reports the
+// requests that depend on the clock in another way. Source: MySQL's manual, "Date and Time
+// Functions".
 import type { AskRows } from './mysql-packets.ts';
 import { codeAt, reachDefinitions, sqlWords } from './sql-schema.ts';
 import type { SqlDefinition, SqlWord } from './sql-schema.ts';
 import { controlsTransaction, type SqlStatement } from './sql.ts';
 
-/** A server's routines, views and triggers, and the tables that its enabled scheduled events use. */
+/**
+ * A server's routines, views and triggers, and the tables that its enabled scheduled events use.
+ */
 export interface MysqlSchema {
   readonly definitions: readonly SqlDefinition[];
   readonly eventTables: readonly string[];
@@ -29,8 +32,8 @@ const eventsQuery = `select event_definition from information_schema.events wher
 const tablesQuery = `select lower(table_name) from information_schema.tables where table_schema ${ofUser} ${all}`;
 
 /**
- * Reads the schema. Undefined if the server refuses. Don't call it inside a transaction, where it would take that
- * transaction's snapshot.
+ * Reads the schema. Undefined if the server refuses. Don't call it inside a transaction, where it
+ * would take that transaction's snapshot.
  */
 export async function readMysqlSchema(ask: AskRows): Promise<MysqlSchema | undefined> {
   const definitions: SqlDefinition[] = [];
@@ -52,8 +55,8 @@ export async function readMysqlSchema(ask: AskRows): Promise<MysqlSchema | undef
 }
 
 /**
- * The texts of prepared statements, by connection and then by number or name. They are kept here because MariaDB
- * doesn't report them, and a pool keeps its statements from one search to the next.
+ * The texts of prepared statements, by connection and then by number or name. They are kept here
+ * because MariaDB doesn't report them, and a pool keeps its statements from one search to the next.
  */
 const preparedTexts = new Map<string, Map<string, string | undefined>>();
 const connectionsMax = 1000;
@@ -102,7 +105,9 @@ export class MysqlClock {
     }
   }
 
-  /** Sets the clock for the next statement. False if the server refuses, as with `secure_timestamp`. */
+  /**
+   * Sets the clock for the next statement. False if the server refuses, as with `secure_timestamp`.
+   */
   async shift(ms: number): Promise<boolean> {
     if (this.#isFixed) return true;
     this.#isShifted = (await this.#ask(`set timestamp = @@timestamp + ${ms / 1000}`)) !== undefined;
@@ -115,8 +120,8 @@ export class MysqlClock {
   }
 
   /**
-   * Explains why a statement may depend on the server's real clock although the session's `timestamp` is set. Undefined
-   * if it doesn't.
+   * Explains why a statement may depend on the server's real clock although the session's
+   * `timestamp` is set. Undefined if it doesn't.
    */
   findDependence(text: string, schema: MysqlSchema | undefined): string | undefined {
     const own = sqlWords(text, 'mysql');

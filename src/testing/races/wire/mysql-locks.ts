@@ -1,11 +1,12 @@
-// Asks MariaDB and MySQL which connections are waiting for a lock, and works out when their waits time out.
+// Asks MariaDB and MySQL which connections are waiting for a lock, and works out when their waits
+// time out.
 import type { AskRows } from './mysql-packets.ts';
 import { hasDeadlock, type SqlStatement } from './sql.ts';
 import type { ServerTimeout } from './wire-protocol.ts';
 
 /**
- * The ids of the connections that wait for a row lock, according to InnoDB's status report. Undefined if the server
- * refuses.
+ * The ids of the connections that wait for a row lock, according to InnoDB's status report.
+ * Undefined if the server refuses.
  */
 export async function findReportedWaiters(ask: AskRows): Promise<readonly number[] | undefined> {
   // The tables of information_schema are cached, so they may show a wait that has ended.
@@ -18,8 +19,8 @@ export async function findReportedWaiters(ask: AskRows): Promise<readonly number
 }
 
 /**
- * The ids of the connections that wait for a row lock, according to MySQL's performance schema. In MySQL, InnoDB's
- * status report omits transactions that have only read.
+ * The ids of the connections that wait for a row lock, according to MySQL's performance schema. In
+ * MySQL, InnoDB's status report omits transactions that have only read.
  */
 export async function findDataLockWaiters(ask: AskRows): Promise<readonly number[] | undefined> {
   const rows = await ask(
@@ -37,7 +38,8 @@ export async function findDataLockWaiters(ask: AskRows): Promise<readonly number
 /**
  * The connections that wait for a table or a named lock.
  *
- * @param running - The last statement of each connection. MariaDB lists a prepared statement without its values.
+ * @param running - The last statement of each connection. MariaDB lists a prepared statement
+ *   without its values.
  */
 export async function findOtherWaiters(
   ask: AskRows,
@@ -47,7 +49,8 @@ export async function findOtherWaiters(
   const threads = (await ask('show full processlist')) ?? [];
   for (const [id, , , , , , state = '', statement = ''] of threads) {
     if (!/^(?:User lock|Waiting for .* lock)$/.test(state)) continue;
-    // Check who holds the lock: a thread that has just been granted a lock still shows as waiting until it wakes up.
+    // Check who holds the lock: a thread that has just been granted a lock still shows as waiting
+    // until it wakes up.
     const name =
       /get_lock\(\s*('[^'\\]*')/i.exec(statement)?.[1] ?? boundLockName(running.get(Number(id)));
     const holder = name && (await ask(`select is_used_lock(${name})`))?.[0]?.[0];
@@ -56,7 +59,10 @@ export async function findOtherWaiters(
   return waiting;
 }
 
-/** The quoted name of a statement's only named lock, if the name is a parameter that needs no escaping. */
+/**
+ * The quoted name of a statement's only named lock, if the name is a parameter that needs no
+ * escaping.
+ */
 function boundLockName(sql: SqlStatement | undefined): string | undefined {
   const [before = '', ...calls] = sql?.parts.join(';').split(/\bget_lock ?\( ?/i) ?? [];
   if (calls.length !== 1 || !/^\? ?,/.test(calls[0]!)) return undefined;
@@ -84,8 +90,8 @@ export function findLockTimeout(
     return { ms: NaN, isInterruptible: false };
   }
   const seconds = /\bwait (\d+)/i.exec(code)?.[1];
-  // Don't interrupt a procedure or a statement with unknown text: it could catch a real timeout, but not an
-  // interruption.
+  // Don't interrupt a procedure or a statement with unknown text: it could catch a real timeout,
+  // but not an interruption.
   return {
     ms: seconds === undefined ? usualMs : 1000 * Number(seconds),
     isInterruptible: !isHidden,

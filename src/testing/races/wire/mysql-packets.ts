@@ -1,4 +1,5 @@
-// Reads and writes the packets of MySQL's protocol. Source: MariaDB's documentation, "Client/Server Protocol".
+// Reads and writes the packets of MySQL's protocol. Source: MariaDB's documentation, "Client/Server
+// Protocol".
 import { changedText, rowsText } from './sql.ts';
 
 /** The bits of a server's status. */
@@ -175,8 +176,8 @@ export function hasBit(packet: Buffer, start: number, bit: number): boolean {
 }
 
 /**
- * The length of the first message in the bytes, or 0 if it is incomplete. A message of 16 MB or more spans several
- * packets.
+ * The length of the first message in the bytes, or 0 if it is incomplete. A message of 16 MB or
+ * more spans several packets.
  */
 export function mysqlMessageLength(bytes: Buffer): number {
   for (let at = 0; at + 4 <= bytes.length;) {

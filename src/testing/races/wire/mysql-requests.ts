@@ -1,4 +1,5 @@
-// Parses the requests of a MySQL client. Source: MySQL's source documentation, "Client/Server Protocol".
+// Parses the requests of a MySQL client. Source: MySQL's source documentation, "Client/Server
+// Protocol".
 import { hasBit, mysqlMessageLength, PacketFields } from './mysql-packets.ts';
 
 /** The command codes, which are the first byte of a request's payload. */
@@ -21,8 +22,8 @@ export const mysqlCommands = {
 };
 
 /**
- * The longest valid packet for some commands. Without these limits, a Parse message of PostgreSQL, which looks like a
- * MySQL packet of 84 bytes, could be mistaken for one of them.
+ * The longest valid packet for some commands. Without these limits, a Parse message of PostgreSQL,
+ * which looks like a MySQL packet of 84 bytes, could be mistaken for one of them.
  */
 const commandLengthsMax = {
   [mysqlCommands.ping]: 5,
@@ -42,8 +43,8 @@ export function isLogin(bytes: Buffer): boolean {
 }
 
 /**
- * Whether the bytes consist only of complete MySQL commands, or start a very long command that a driver writes in
- * pieces.
+ * Whether the bytes consist only of complete MySQL commands, or start a very long command that a
+ * driver writes in pieces.
  */
 export function isCommands(bytes: Buffer): boolean {
   if (bytes.length >= 4 && bytes.readUInt32LE() === 0xff_ffff) return true;
@@ -78,7 +79,10 @@ export function isCompressed(bytes: Buffer): boolean {
     : /^(?:78|28b52ffd)/.test(payload.toString('hex', 0, 4));
 }
 
-/** The SQL text of a query packet. It comes after the query attributes, if the connection has negotiated them. */
+/**
+ * The SQL text of a query packet. It comes after the query attributes, if the connection has
+ * negotiated them.
+ */
 export function queryText(packet: Buffer, hasAttributes: boolean): string {
   const fields = new PacketFields(packet, 5);
   if (hasAttributes) {
@@ -91,8 +95,8 @@ export function queryText(packet: Buffer, hasAttributes: boolean): string {
 }
 
 /**
- * The parameter values in a request that executes a prepared statement, without the query attributes that follow them.
- * Empty if the request doesn't include the values' types.
+ * The parameter values in a request that executes a prepared statement, without the query
+ * attributes that follow them. Empty if the request doesn't include the values' types.
  */
 export function executedValues(
   packet: Buffer,

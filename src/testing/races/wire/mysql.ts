@@ -1,4 +1,5 @@
-// Makes the requests of MySQL and MariaDB schedulable. Source: MariaDB's documentation, "Client/Server Protocol".
+// Makes the requests of MySQL and MariaDB schedulable. Source: MariaDB's documentation,
+// "Client/Server Protocol".
 import { killedMessage } from '../task.ts';
 import { asCommitted, errorPacket, isErrorPacket, type AskRows } from './mysql-packets.ts';
 import { mysqlMessageLength, mysqlPacket, ResultReader, serverFlags } from './mysql-packets.ts';
@@ -42,8 +43,8 @@ export const mysqlProtocol: WireProtocol = {
 /** The state that all sessions with one MySQL server share. */
 interface ServerState {
   /**
-   * Whether the test reads diagnostics of its previous statement, such as ROW_COUNT(). The scheduler must then not send
-   * statements of its own.
+   * Whether the test reads diagnostics of its previous statement, such as ROW_COUNT(). The
+   * scheduler must then not send statements of its own.
    */
   readsDiagnostics: boolean;
   /** The ids of the connections that were waiting for a row lock when the server was last asked. */
@@ -55,7 +56,10 @@ interface ServerState {
 
 const readsDiagnostics =
   /\b(?:row_count|found_rows) ?\(|^show (?:count\(\*\) )?(?:warnings|errors)|^get .*diagnostics|@@(?:session\.)?(?:warning|error)_count/i;
-/** Matches statements that commit implicitly before and after they run, so that their commit can't be delayed. */
+/**
+ * Matches statements that commit implicitly before and after they run, so that their commit can't
+ * be delayed.
+ */
 const commitsImplicitly =
   /^(?:create|alter|drop|rename|truncate|grant|revoke|flush|analyze|optimize|repair|check|kill|explain)\b/i;
 /** Matches session variables that change by themselves, and so aren't restored after a kill. */
@@ -72,8 +76,8 @@ class MysqlSession implements Session {
   /** Whether an EOF packet follows the definitions of columns. */
   #hasEof = true;
   /**
-   * The bytes to put before a query's text. MySQL 8 expects the number of query attributes there, if the driver has
-   * negotiated them.
+   * The bytes to put before a query's text. MySQL 8 expects the number of query attributes there,
+   * if the driver has negotiated them.
    */
   #queryPrefix = '';
   readonly #statements = new Map<number, { text: string; parameterCount: number }>();
@@ -81,8 +85,8 @@ class MysqlSession implements Session {
   #result = new ResultReader(false);
   readonly #results = new WeakMap<Buffer, ResultReader>();
   /**
-   * The state of a LOAD DATA LOCAL: whether the driver's next packets are the file, and whether the server is still
-   * waiting for the file.
+   * The state of a LOAD DATA LOCAL: whether the driver's next packets are the file, and whether the
+   * server is still waiting for the file.
    */
   readonly #file = { isNext: false, isAwaited: false };
   readonly #askRows: AskRows = async (text) =>
@@ -91,8 +95,8 @@ class MysqlSession implements Session {
   /** The server's flags after the last statement. */
   #status = 0;
   /**
-   * The pending SET TRANSACTION statements. They apply only to the next transaction, so they are sent again after a
-   * query of the scheduler has used them up.
+   * The pending SET TRANSACTION statements. They apply only to the next transaction, so they are
+   * sent again after a query of the scheduler has used them up.
    */
   #nextTransaction: readonly string[] = [];
   #isCompressed = false;
@@ -129,8 +133,8 @@ class MysqlSession implements Session {
   }
 
   /**
-   * Fails the test because the connection is compressed. The bytes still pass through unparsed, so that the driver can
-   * close its connection.
+   * Fails the test because the connection is compressed. The bytes still pass through unparsed, so
+   * that the driver can close its connection.
    */
   #refuseCompressed({ length }: Buffer): WireRequest | undefined {
     // Wait for more: mysql2 writes the 7-byte header of a compressed frame separately.
@@ -213,7 +217,10 @@ class MysqlSession implements Session {
     return isAtomic ? { ...statement, mayCommitLate: false } : statement;
   }
 
-  /** Parses the file of a LOAD DATA LOCAL, which ends with an empty packet. Undefined if it is incomplete. */
+  /**
+   * Parses the file of a LOAD DATA LOCAL, which ends with an empty packet. Undefined if it is
+   * incomplete.
+   */
   #nextFile(bytes: Buffer): WireRequest | undefined {
     for (let length = 0; length + 4 <= bytes.length;) {
       const size = bytes.readUIntLE(length, 3);
@@ -297,8 +304,8 @@ class MysqlSession implements Session {
   }
 
   /**
-   * Reads the schema before it is needed. The clock may jump inside a transaction, where this query would take the
-   * transaction's snapshot too early.
+   * Reads the schema before it is needed. The clock may jump inside a transaction, where this query
+   * would take the transaction's snapshot too early.
    */
   async #readSchema(): Promise<void> {
     if (this.#server.schema !== undefined || !this.isLendable || this.#hasBegun) return;
@@ -310,8 +317,8 @@ class MysqlSession implements Session {
   }
 
   /**
-   * Runs queries of the scheduler that read tables. Without autocommit they may begin a transaction, which is then
-   * rolled back.
+   * Runs queries of the scheduler that read tables. Without autocommit they may begin a
+   * transaction, which is then rolled back.
    */
   async #readTables<Value>(read: (ask: AskRows) => Promise<Value>): Promise<Value> {
     const hadBegun = this.#hasBegun;
@@ -334,8 +341,8 @@ class MysqlSession implements Session {
   }
 
   /**
-   * Runs a statement with autocommit off, so that its commit can be delayed. A BEGIN wouldn't do, because it releases
-   * the locks of LOCK TABLES.
+   * Runs a statement with autocommit off, so that its commit can be delayed. A BEGIN wouldn't do,
+   * because it releases the locks of LOCK TABLES.
    */
   async #sendUncommitted(wire: WireRequest, bytes: Buffer): Promise<readonly Buffer[]> {
     const { text, parts = [] } = wire.sql ?? {};
@@ -365,7 +372,10 @@ class MysqlSession implements Session {
     return this.#result.rows.map(([, count]) => count);
   }
 
-  /** Why a request's commit can't be delayed without changing what the request does. Undefined if it can be delayed. */
+  /**
+   * Why a request's commit can't be delayed without changing what the request does. Undefined if it
+   * can be delayed.
+   */
   async #obstacleToLateCommit(parts: readonly string[]): Promise<string | undefined> {
     const [first = ''] = parts;
     if (!this.isLendable)
@@ -443,8 +453,8 @@ class MysqlSession implements Session {
       this.#queryPrefix = '\0\u0001';
       reply = await this.#ask(question);
     }
-    // The reply has 7 packets with an EOF after the columns: the column count, three columns, the EOF, the row and the
-    // end.
+    // The reply has 7 packets with an EOF after the columns: the column count, three columns, the
+    // EOF, the row and the end.
     this.#hasEof = reply.length === 7;
     const [identity = '', version = '', hasPerformanceSchema] = this.#result.rows[0] ?? [];
     this.#isMariadb = version.includes('MariaDB');
@@ -459,7 +469,8 @@ class MysqlSession implements Session {
   async #readTimeouts(): Promise<void> {
     await this.#ask('select @@innodb_lock_wait_timeout, @@lock_wait_timeout, @@wait_timeout');
     const [row, table, idle] = this.#result.rows[0] ?? [];
-    // Ignore the default timeout of 8 hours: a test that simulates a day-long sleep isn't about idle connections.
+    // Ignore the default timeout of 8 hours: a test that simulates a day-long sleep isn't about
+    // idle connections.
     this.#idleTimeout.sessionMs = Number(idle) < 28_800 ? 1000 * Number(idle) : 0;
     this.#timeoutsMs = { row: 1000 * Number(row), table: 1000 * Number(table) };
     // Only MariaDB has timeouts for idle transactions.
@@ -491,7 +502,10 @@ class MysqlSession implements Session {
     return !hasFailed(await this.#ask(`kill query ${id}`));
   }
 
-  /** Converts the reply to an interrupted statement into the reply that a real lock timeout would have given. */
+  /**
+   * Converts the reply to an interrupted statement into the reply that a real lock timeout would
+   * have given.
+   */
   async #asTimeout(reply: readonly Buffer[], { sql }: WireRequest): Promise<readonly Buffer[]> {
     const last = reply.at(-1);
     const isInterrupted = isErrorPacket(last) && last?.readUInt16LE(5) === errorCodes.interrupted;
@@ -507,7 +521,8 @@ class MysqlSession implements Session {
   }
 
   refusal(request: Buffer): Buffer {
-    // The packets of a file continue the sequence numbers of their statement, and so must the error.
+    // The packets of a file continue the sequence numbers of their statement, and so must the
+    // error.
     const sequence = request[3] === 0 ? 0 : (request.at(-1) ?? 0);
     this.#file.isNext = false;
     return errorPacket((sequence + 1) & 0xff, errorCodes.unknown, killedMessage);
@@ -539,8 +554,8 @@ class MysqlSession implements Session {
 }
 
 /**
- * Whether a packet ends the server's reply during login. "Fast authentication succeeded" doesn't, because an OK follows
- * it.
+ * Whether a packet ends the server's reply during login. "Fast authentication succeeded" doesn't,
+ * because an OK follows it.
  */
 function endsLogin(packet: Buffer): boolean {
   return !(packet[4] === 1 && packet[5] === 3);

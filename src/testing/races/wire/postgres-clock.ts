@@ -1,5 +1,5 @@
-// PostgreSQL's clock can't be set. So once the tasks' clock has jumped ahead, each statement is either rewritten to use
-// the tasks' time, known not to read the clock, or reported in a note.
+// PostgreSQL's clock can't be set. So once the tasks' clock has jumped ahead, each statement is
+// either rewritten to use the tasks' time, known not to read the clock, or reported in a note.
 import { isAgeFromToday, isClockCall, isRelativeTime } from './postgres-now.ts';
 import { locateWords, shiftClockCalls, type ClockOffsets } from './postgres-now.ts';
 import { parseSchema, schemaQuery } from './postgres-schema.ts';
@@ -11,8 +11,8 @@ import { controlsTransaction, type SqlStatement } from './sql.ts';
 type AskValue = (query: string) => Promise<string | undefined>;
 
 /**
- * Matches statements that evaluate no expression. The scheduler sends no query before them, because it could take the
- * transaction's snapshot too early.
+ * Matches statements that evaluate no expression. The scheduler sends no query before them, because
+ * it could take the transaction's snapshot too early.
  */
 const evaluatesNothing =
   /^(?:$|(?:lock|set|reset|show|listen|unlisten|notify|drop|discard|close)\b)/i;
@@ -21,14 +21,14 @@ const temporalWords =
 const passTime = 'Pass the time as a parameter: new Date().';
 
 /**
- * Tracks where a PostgreSQL server reads its own clock, and rewrites statements to use the tasks' clock. All sessions
- * with the server share one instance.
+ * Tracks where a PostgreSQL server reads its own clock, and rewrites statements to use the tasks'
+ * clock. All sessions with the server share one instance.
  */
 export class PostgresClock {
   #schema: PostgresSchema | undefined;
   /**
-   * The columns that a default or a trigger may have filled with the server's time since the tasks' clock jumped, by
-   * table. To the tasks, those values look too old.
+   * The columns that a default or a trigger may have filled with the server's time since the tasks'
+   * clock jumped, by table. To the tasks, those values look too old.
    */
   readonly #staleColumns = new Map<string, Set<string>>();
 
@@ -38,8 +38,8 @@ export class PostgresClock {
   }
 
   /**
-   * Rewrites a statement to read the tasks' clock. Resolves to the new text, and to advice for the user if the
-   * statement may still depend on the server's clock.
+   * Rewrites a statement to read the tasks' clock. Resolves to the new text, and to advice for the
+   * user if the statement may still depend on the server's clock.
    */
   async follow(
     sql: SqlStatement,
@@ -54,8 +54,8 @@ export class PostgresClock {
     if (text === undefined) return { text, advice: 'Its text is unknown.' };
     const isInert = (part: string) => controlsTransaction.test(part) || evaluatesNothing.test(part);
     if (parts.every(isInert)) return { text };
-    // Inside a transaction, send no query before SET TRANSACTION, which would then fail, or before LOCK, which would
-    // then come after the snapshot.
+    // Inside a transaction, send no query before SET TRANSACTION, which would then fail, or before
+    // LOCK, which would then come after the snapshot.
     const mayAsk = !session.isInTransaction || !isInert(parts[0] ?? '');
     const schema =
       this.#schema ?? (mayAsk ? await this.#readSchema(ask, session.isInTransaction) : undefined);
@@ -69,8 +69,8 @@ export class PostgresClock {
   }
 
   /**
-   * Queries the schema and rolls back, so that neither the query's settings nor an error affect the session's
-   * transaction.
+   * Queries the schema and rolls back, so that neither the query's settings nor an error affect the
+   * session's transaction.
    */
   async #readSchema(ask: AskValue, isInTransaction: boolean): Promise<PostgresSchema | undefined> {
     await ask(isInTransaction ? 'savepoint faultline' : 'begin isolation level read committed');
@@ -109,7 +109,8 @@ export class PostgresClock {
     const codes = [words, ...definitions.map((one) => one.words ?? [])];
     for (const [table, columns] of this.#staleColumns) {
       if (!names.has(table)) continue;
-      // It isn't known which columns a view uses, so assume that a view of this table uses them all.
+      // It isn't known which columns a view uses, so assume that a view of this table uses them
+      // all.
       const isInView = definitions.some(
         ({ name, verbs, words: code }) =>
           verbs === '' &&
@@ -127,7 +128,10 @@ export class PostgresClock {
   }
 }
 
-/** The code of DO blocks, and of the statements that EXECUTE runs. Undefined if some of it is unknown. */
+/**
+ * The code of DO blocks, and of the statements that EXECUTE runs. Undefined if some of it is
+ * unknown.
+ */
 async function readInnerCode(
   words: readonly SqlWord[],
   ask: AskValue | undefined,
@@ -165,8 +169,8 @@ function isRelativeLiteral({ kind, text }: SqlWord): boolean {
 }
 
 /**
- * Whether a statement may convert a string such as 'today' to a time. If the statement involves no time type, the
- * string is just text.
+ * Whether a statement may convert a string such as 'today' to a time. If the statement involves no
+ * time type, the string is just text.
  */
 function mayConvertToTime(
   words: readonly SqlWord[],
@@ -182,8 +186,8 @@ function mayConvertToTime(
 }
 
 /**
- * Whether a statement may fill a column from its default or trigger. A plain UPDATE doesn't use a default, nor does an
- * INSERT that lists the column.
+ * Whether a statement may fill a column from its default or trigger. A plain UPDATE doesn't use a
+ * default, nor does an INSERT that lists the column.
  */
 function mayFill(
   { name, column = '', isDefault }: PostgresDefinition,
@@ -197,7 +201,10 @@ function mayFill(
   return names.has('insert') && !(table === name && listed.split(/[, ]/).includes(column));
 }
 
-/** Whether SQL code may read the value of a column, either by name or as part of whole rows, as with `select *`. */
+/**
+ * Whether SQL code may read the value of a column, either by name or as part of whole rows, as with
+ * `select *`.
+ */
 function usesValue(words: readonly SqlWord[], column: string): boolean {
   return locateWords(words).some(({ clause, outerClause }, at) => {
     const before = codeAt(words, at - 1);

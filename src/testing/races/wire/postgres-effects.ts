@@ -2,8 +2,8 @@
 import type { SqlStatement } from './sql.ts';
 
 /**
- * A query for the views that call a user-defined volatile function, as a JSON list. Selecting from such a view may
- * write.
+ * A query for the views that call a user-defined volatile function, as a JSON list. Selecting from
+ * such a view may write.
  */
 export const writingViewsQuery = `with recursive used(class, id) as (
     select 'pg_proc'::regclass::oid, oid from pg_proc where provolatile = 'v' and oid >= 16384
@@ -13,8 +13,8 @@ export const writingViewsQuery = `with recursive used(class, id) as (
   select to_json(array(select lower(relname) from used join pg_class on class = 'pg_class'::regclass and oid = id))`;
 
 /**
- * A query for the functions that set a `lock_timeout`, their callers, and the tables that use them as triggers, as a
- * JSON list.
+ * A query for the functions that set a `lock_timeout`, their callers, and the tables that use them
+ * as triggers, as a JSON list.
  */
 export const timedRoutinesQuery = `with recursive timed(id, name) as (
     select oid, lower(proname) from pg_proc where oid >= 16384 and concat(proconfig, prosrc) ~* 'lock_timeout'
@@ -23,7 +23,8 @@ export const timedRoutinesQuery = `with recursive timed(id, name) as (
     union select lower(relname) from timed join pg_trigger on tgfoid = id join pg_class on pg_class.oid = tgrelid))`;
 
 /**
- * Statements that leave state in the session, such as a temporary table, each with the command that removes that state.
+ * Statements that leave state in the session, such as a temporary table, each with the command that
+ * removes that state.
  */
 const leftovers = [
   [

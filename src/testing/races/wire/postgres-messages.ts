@@ -1,5 +1,5 @@
-// Reads and writes the messages of PostgreSQL's protocol. Source: PostgreSQL's manual, "Frontend/Backend Protocol",
-// section "Message Formats".
+// Reads and writes the messages of PostgreSQL's protocol. Source: PostgreSQL's manual,
+// "Frontend/Backend Protocol", section "Message Formats".
 import type { WireRequest } from './wire-protocol.ts';
 
 /** A message's type, which is its first letter, such as `Q` for a query. */
@@ -13,7 +13,10 @@ export function postgresMessageLength(bytes: Buffer): number {
   return length <= bytes.length ? length : 0;
 }
 
-/** Whether the bytes are one message without a type letter. Only the first message of a connection has that form. */
+/**
+ * Whether the bytes are one message without a type letter. Only the first message of a connection
+ * has that form.
+ */
 export function isUntyped(bytes: Buffer): boolean {
   return bytes.length >= 8 && bytes.readUInt32BE() === bytes.length;
 }
@@ -47,8 +50,8 @@ export function errorMessage(code: string, text: string): Buffer {
 }
 
 /**
- * The client's messages up to the first that makes the server reply, such as a Query or a Sync. Undefined if no such
- * message has arrived yet.
+ * The client's messages up to the first that makes the server reply, such as a Query or a Sync.
+ * Undefined if no such message has arrived yet.
  */
 export function firstBatch(bytes: Buffer): readonly Buffer[] | undefined {
   const batch: Buffer[] = [];
@@ -72,14 +75,18 @@ export function asExtendedQuery(query: Buffer): readonly Buffer[] {
   ];
 }
 
-/** Whether a message ends the reply to a query: the server is ready again, or waits for the data of a COPY. */
+/**
+ * Whether a message ends the reply to a query: the server is ready again, or waits for the data of
+ * a COPY.
+ */
 export function endsQuery(message: Buffer): boolean {
   return 'ZG'.includes(messageType(message));
 }
 
 /**
- * Returns a test for the last message of the reply to a batch that ends with Flush. No ReadyForQuery follows a Flush,
- * so it counts one final response for each message, or stops at an error.
+ * Returns a test for the last message of the reply to a batch that ends with Flush. No
+ * ReadyForQuery follows a Flush, so it counts one final response for each message, or stops at an
+ * error.
  */
 export function endsFlush(batch: readonly Buffer[]): WireRequest['isLast'] {
   let left = batch.filter((message) => 'PBDEC'.includes(messageType(message))).length;
@@ -107,7 +114,9 @@ export function boundValues(bind: Buffer): readonly string[] {
   return valuesAt(bind, end + 2 + 2 * bind.readUInt16BE(end)).map(asText);
 }
 
-/** The formats that a Bind or a Query asks for: 1 is binary. A single format applies to all columns. */
+/**
+ * The formats that a Bind or a Query asks for: 1 is binary. A single format applies to all columns.
+ */
 export function resultFormats(request: Buffer): readonly number[] {
   if (messageType(request) !== 'B') return [];
   const { end } = leadingStrings(request);
@@ -118,7 +127,10 @@ export function resultFormats(request: Buffer): readonly number[] {
   );
 }
 
-/** The values of a DataRow message, for a diagram. A binary value of an unknown type is shown in hexadecimal. */
+/**
+ * The values of a DataRow message, for a diagram. A binary value of an unknown type is shown in
+ * hexadecimal.
+ */
 export function shownValues(
   row: Buffer,
   columns: readonly ResultColumn[],
@@ -209,8 +221,8 @@ export function hasError(reply: readonly Buffer[]): boolean {
 }
 
 /**
- * Whether a message ends the server's reply during login: it is ready, refuses, or asks for more. Authentication codes
- * 0 and 12 ask for nothing.
+ * Whether a message ends the server's reply during login: it is ready, refuses, or asks for more.
+ * Authentication codes 0 and 12 ask for nothing.
  */
 export function endsPostgresLogin(message: Buffer): boolean {
   const type = messageType(message);

@@ -5,7 +5,10 @@ import { codeAt, type SqlWord } from './sql-schema.ts';
 /** How far the tasks' clock is ahead of the server's, in milliseconds. */
 export interface ClockOffsets {
   readonly now: number;
-  /** The offset when the current transaction began, because `now()` stands still during a transaction. */
+  /**
+   * The offset when the current transaction began, because `now()` stands still during a
+   * transaction.
+   */
   readonly atBegin: number;
 }
 
@@ -14,8 +17,8 @@ interface Place {
   /** The first keyword of the statement. */
   readonly verb: string;
   /**
-   * The keyword of the innermost clause, such as `where`. It is `(` inside a function's arguments or a nested
-   * expression.
+   * The keyword of the innermost clause, such as `where`. It is `(` inside a function's arguments
+   * or a nested expression.
    */
   readonly clause: string;
   /** The keyword of the innermost clause, ignoring any parentheses around the word. */
@@ -33,8 +36,8 @@ const keywordTypes = new Map([
 const clauses =
   /^(?:select|from|where|group|having|order|limit|returning|set|values|into|using|conflict|do)$/;
 /**
- * The kinds of statement in which a clock call can be rewritten. Other statements store the expression, or allow no
- * subquery.
+ * The kinds of statement in which a clock call can be rewritten. Other statements store the
+ * expression, or allow no subquery.
  */
 const rewritableVerbs = /^(?:select|with|values|insert|update|delete|merge|\()$/;
 const precedesExpression =
@@ -42,8 +45,8 @@ const precedesExpression =
 const precedesTable = /^(?:from|using|join|lateral|[(,])$/;
 
 /**
- * Rewrites the calls of `now()` and similar functions to read the tasks' clock. Undefined if that might change the
- * statement's meaning in another way.
+ * Rewrites the calls of `now()` and similar functions to read the tasks' clock. Undefined if that
+ * might change the statement's meaning in another way.
  */
 export function shiftClockCalls(
   text: string,
@@ -52,8 +55,8 @@ export function shiftClockCalls(
 ): string | undefined {
   const calls = [...words.keys()].filter((at) => isClockCall(words, at));
   if (calls.length === 0) return text;
-  // Give up if the text may be misparsed: it is in another encoding, or a server setting decides whether a backslash
-  // escapes a quote.
+  // Give up if the text may be misparsed: it is in another encoding, or a server setting decides
+  // whether a backslash escapes a quote.
   const isUnclear = text.includes('\ufffd') || words.some((word) => word.text === '\\');
   // Give up on grouping sets too: they would treat two rewritten calls as different expressions.
   if (isUnclear || /\b(?:rollup|cube|grouping(?:\s+sets)?)\s*\(/i.test(text)) return undefined;
@@ -71,7 +74,8 @@ export function shiftClockCalls(
     const mayBeNewTransaction = endAt >= 0 && endAt < at && offsets.atBegin !== offsets.now;
     if (mayBeNewTransaction || !startsExpression(words, first, place)) return undefined;
     const value = shiftCall(word.text, text.slice(start, end), offsets);
-    // A subquery keeps the column's name, but is evaluated only once, which would be wrong for `clock_timestamp()`.
+    // A subquery keeps the column's name, but is evaluated only once, which would be wrong for
+    // `clock_timestamp()`.
     const named =
       word.text === 'clock_timestamp'
         ? keepColumnName(value, place, codeAt(words, first - 1), codeAt(words, last + 1))
@@ -129,14 +133,14 @@ function startsClause(word: string, before: string, { verb, clause }: Place): bo
 }
 
 /**
- * Whether a clock call is used as a value. It may also be a table, an alias, or part of the index that ON CONFLICT
- * names.
+ * Whether a clock call is used as a value. It may also be a table, an alias, or part of the index
+ * that ON CONFLICT names.
  */
 function startsExpression(words: readonly SqlWord[], at: number, { verb, clause }: Place): boolean {
   const before = codeAt(words, at - 1);
   if (!rewritableVerbs.test(verb) || clause === 'conflict') return false;
-  // A function call right after `)` in a select list can't be an alias, so it must be the first column after DISTINCT
-  // ON (…).
+  // A function call right after `)` in a select list can't be an alias, so it must be the first
+  // column after DISTINCT ON (…).
   if (before === ')') return clause === 'select' && codeAt(words, at + 1) === '(';
   return precedesExpression.test(before) && !(clause === 'from' && precedesTable.test(before));
 }
@@ -150,8 +154,8 @@ function shiftCall(name: string, call: string, offsets: ClockOffsets): string {
 }
 
 /**
- * Adds an alias to a rewritten `clock_timestamp()` if it names a result column, which it does even through parentheses,
- * a cast or an ELSE. Undefined if the name can't be preserved.
+ * Adds an alias to a rewritten `clock_timestamp()` if it names a result column, which it does even
+ * through parentheses, a cast or an ELSE. Undefined if the name can't be preserved.
  */
 function keepColumnName(
   value: string,
@@ -181,7 +185,10 @@ export function isAgeFromToday(words: readonly SqlWord[], at: number): boolean {
 const relativeTime = /(?<![a-z])(?:now|today|tomorrow|yesterday)(?![a-z])/i;
 const timeOfDay = /^(?:[ap]m|on|allballs|z|zulu|utc|[a-z]{0,4}t|\w+\/.+)$/i;
 
-/** Whether a value such as `tomorrow 10:00` depends on the clock if it is read as a time, also in an array, a range or JSON. */
+/**
+ * Whether a value such as `tomorrow 10:00` depends on the clock if it is read as a time, also in an
+ * array, a range or JSON.
+ */
 export function isRelativeTime(value: string): boolean {
   const isTime = (element: string) =>
     relativeTime.test(element) &&

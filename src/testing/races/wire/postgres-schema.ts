@@ -1,10 +1,12 @@
-// Asks PostgreSQL for the code in its schema that a statement may run, such as views, triggers and defaults. Source:
-// PostgreSQL's manual, "System Catalogs".
+// Asks PostgreSQL for the code in its schema that a statement may run, such as views, triggers and
+// defaults. Source: PostgreSQL's manual, "System Catalogs".
 import { sqlWords, type SqlDefinition } from './sql-schema.ts';
 
 /** A function, view, default, trigger, policy or check. */
 export interface PostgresDefinition extends SqlDefinition {
-  /** The column that receives the code's value, if filling that column is all that the code does. */
+  /**
+   * The column that receives the code's value, if filling that column is all that the code does.
+   */
   readonly column?: string;
   /** Whether the code is a column's default, which a statement can override with its own value. */
   readonly isDefault?: boolean;
@@ -27,8 +29,9 @@ const timelessFunctions = `'^(nextval|currval|setval|lastval|random.*|setseed|ar
 const timelessLibraries = `'pgcrypto|citext|hstore|pg_trgm|unaccent|ltree|btree_gi|postgis|vector|uuid_generate_v4'`;
 
 /**
- * Expressions are read in their stored form, because `pg_get_viewdef` and `pg_get_expr` would wait for locks.
- * A default that a constraint or a generated column looks at has no `col`: the write itself depends on it.
+ * Expressions are read in their stored form, because `pg_get_viewdef` and `pg_get_expr` would wait
+ * for locks. A default that a constraint or a generated column looks at has no `col`: the write
+ * itself depends on it.
  */
 const trees = `
   select relname, case when relkind = 'm' then 'refresh' when ev_type = '1' then '' else 'insert update delete' end,
@@ -49,9 +52,9 @@ const trees = `
   union all select proname, '', null, concat(proargdefaults, to_jsonb(p) ->> 'prosqlbody') from routines p`;
 
 /**
- * An SQL expression that turns a stored expression tree into pseudo-code with its clock reads, tables and functions.
- * Operations 0 to 8 are CURRENT_DATE and similar keywords. The numbers are the character codes of 'now', 'day' and
- * 'row', as in 'today' and 'tomorrow'.
+ * An SQL expression that turns a stored expression tree into pseudo-code with its clock reads,
+ * tables and functions. Operations 0 to 8 are CURRENT_DATE and similar keywords. The numbers are
+ * the character codes of 'now', 'day' and 'row', as in 'today' and 'tomorrow'.
  */
 const treeAsCode = `concat_ws(' ',
   case when tree ~ 'SQLVALUEFUNCTION :op [0-8] '

@@ -1,4 +1,5 @@
-// Makes the requests of PostgreSQL schedulable. Source: PostgreSQL's manual, "Frontend/Backend Protocol".
+// Makes the requests of PostgreSQL schedulable. Source: PostgreSQL's manual, "Frontend/Backend
+// Protocol".
 import { killedMessage } from '../task.ts';
 import { IdleTimeout } from './idle-timeout.ts';
 import { PostgresClock } from './postgres-clock.ts';
@@ -73,14 +74,18 @@ class PostgresSession implements Session {
   readonly #link: ServerLink;
   #isIntroduced = false;
   readonly #statements = new Map<string, Prepared>();
-  /** The result columns of each statement, by its text. They are cached because some drivers ask for them only once. */
+  /**
+   * The result columns of each statement, by its text. They are cached because some drivers ask for
+   * them only once.
+   */
   readonly #columns = new Map<string | undefined, readonly ResultColumn[]>();
   #resultFormats: readonly number[] = [];
   #bound = describeSql('', 'postgres');
   /** Whether a statement has run that only the next Sync commits. */
   #hasCursor = false;
   /**
-   * The message that will commit a statement whose commit is being delayed. Undefined if there is no such statement.
+   * The message that will commit a statement whose commit is being delayed. Undefined if there is
+   * no such statement.
    */
   #commitsBy: 'sync' | 'commit' | undefined;
   #state: 'ready' | 'copying' | 'failed' = 'ready';
@@ -90,8 +95,8 @@ class PostgresSession implements Session {
   #passedAtBeginMs = 0;
   #hasSessionTimeout = false;
   /**
-   * Whether the current transaction may change the schema. Other sessions see the change only when the transaction
-   * ends.
+   * Whether the current transaction may change the schema. Other sessions see the change only when
+   * the transaction ends.
    */
   #changesSchema = false;
   readonly #undo = new UndoLog();
@@ -155,7 +160,10 @@ class PostgresSession implements Session {
     };
   }
 
-  /** Tracks the statements that a message prepares or binds, and returns the statement that it executes, if any. */
+  /**
+   * Tracks the statements that a message prepares or binds, and returns the statement that it
+   * executes, if any.
+   */
   #executedBy(message: Buffer): readonly ReturnType<typeof describeSql>[] {
     const type = messageType(message);
     if (type === 'E' || type === 'c') return [this.#bound];
@@ -214,7 +222,8 @@ class PostgresSession implements Session {
   }
 
   /**
-   * Handles data that isn't part of a statement: refuses replication, and notes COPY rows with values such as 'now'.
+   * Handles data that isn't part of a statement: refuses replication, and notes COPY rows with
+   * values such as 'now'.
    */
   #checkUnreadData(batch: readonly Buffer[], { label }: WireRequest): void {
     const [first = sync] = batch;
@@ -232,8 +241,8 @@ class PostgresSession implements Session {
   }
 
   /**
-   * Runs a statement, but keeps back the Sync that commits it. Unlike a BEGIN, this leaves it outside of a transaction block,
-   * so a procedure can still commit, and VACUUM works.
+   * Runs a statement, but keeps back the Sync that commits it. Unlike a BEGIN, this leaves it
+   * outside of a transaction block, so a procedure can still commit, and VACUUM works.
    */
   async #sendUncommitted(batch: readonly Buffer[], wire: WireRequest): Promise<readonly Buffer[]> {
     const { parts = [] } = wire.sql ?? {};
@@ -270,8 +279,8 @@ class PostgresSession implements Session {
   }
 
   /**
-   * Rewrites a batch of messages to use the tasks' clock. The driver's prepared statement stays as it is, and a
-   * rewritten copy is bound in its place.
+   * Rewrites a batch of messages to use the tasks' clock. The driver's prepared statement stays as
+   * it is, and a rewritten copy is bound in its place.
    */
   async #withTasksClock(
     batch: readonly Buffer[],
@@ -325,8 +334,8 @@ class PostgresSession implements Session {
   }
 
   /**
-   * Asks for a statement's result columns if the driver had already described it before the search, so that the
-   * scheduler never saw them.
+   * Asks for a statement's result columns if the driver had already described it before the search,
+   * so that the scheduler never saw them.
    */
   async #describeColumns(
     batch: readonly Buffer[],
@@ -364,8 +373,8 @@ class PostgresSession implements Session {
   noteReply({ kind, label, sql }: WireRequest, reply: readonly Buffer[]): void {
     this.#idleTimeout.start(this.#link);
     const status = this.isUncommitted ? 'T' : statusOf(reply);
-    // Decide whether the scheduler may send its own queries. They must not close a cursor, or take the snapshot of a
-    // transaction that hasn't read yet.
+    // Decide whether the scheduler may send its own queries. They must not close a cursor, or take
+    // the snapshot of a transaction that hasn't read yet.
     const hasSnapshot = kind === 'step' ? !/^lock\b/i.test(label) : this.isLendable;
     const isUnderway = status === 'T' && hasSnapshot && (this.isInTransaction || kind === 'step');
     this.isLendable = this.#isIntroduced && (status === 'I' || isUnderway || this.isUncommitted);
@@ -450,8 +459,8 @@ class PostgresSession implements Session {
       return { ms: NaN, isInterruptible: false };
     }
     const ms = Math.min(...Object.values(this.#timeoutsMs).filter((one) => one > 0));
-    // Don't simulate the timeout by canceling a function: the function could catch a real timeout, but not a
-    // cancellation.
+    // Don't simulate the timeout by canceling a function: the function could catch a real timeout,
+    // but not a cancellation.
     const mayCatch = (part: string) =>
       /^(?:call|do)\b/i.test(part) ||
       (/^select\b/i.test(part) && calledFunctions(part).some((name) => !name.startsWith('pg_')));
@@ -459,7 +468,8 @@ class PostgresSession implements Session {
   }
 
   async interrupt(id: number): Promise<boolean> {
-    // Check the permission first, because a refused cancellation would abort this connection's transaction.
+    // Check the permission first, because a refused cancellation would abort this connection's
+    // transaction.
     const mayCancel = `pg_has_role(usesysid, 'usage') and not (select rolsuper from pg_roles where oid = usesysid)`;
     const reply = await this.#ask(
       `select pg_cancel_backend(pid) from pg_stat_get_activity(${id})
@@ -488,7 +498,8 @@ class PostgresSession implements Session {
   refusal(request: Buffer): Buffer {
     const types = (firstBatch(request) ?? []).map(messageType).join('');
     const ready = postgresMessage('Z', 'I');
-    // Confirm a request that only closes a cursor: the driver already got its error or all its rows.
+    // Confirm a request that only closes a cursor: the driver already got its error or all its
+    // rows.
     if (/^C*S$/.test(types)) {
       return Buffer.concat([...[...types.slice(1)].map(() => postgresMessage('3')), ready]);
     }
@@ -517,8 +528,8 @@ class PostgresSession implements Session {
   }
 
   /**
-   * Runs a statement of the scheduler. It uses a named statement, so that it doesn't replace the driver's unnamed
-   * statement.
+   * Runs a statement of the scheduler. It uses a named statement, so that it doesn't replace the
+   * driver's unnamed statement.
    */
   #ask(text: string): Promise<readonly Buffer[]> {
     const name = 'faultline\0';

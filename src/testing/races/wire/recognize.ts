@@ -15,10 +15,11 @@ export const wireProtocols = [
 ];
 
 /**
- * The protocols in which a client may have written these bytes. If several fit, only the server's reply can decide.
+ * The protocols in which a client may have written these bytes. If several fit, only the server's
+ * reply can decide.
  *
- * @param isNew - Whether these are the first bytes of the connection. False if the connection was opened before the
- * search.
+ * @param isNew - Whether these are the first bytes of the connection. False if the connection was
+ *   opened before the search.
  */
 export function fittingProtocols(bytes: Buffer, isNew: boolean): readonly WireProtocol[] {
   return wireProtocols.filter(({ matches, matchesHandshake = matches }) =>

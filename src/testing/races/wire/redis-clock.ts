@@ -6,15 +6,17 @@ import { commandName, usesOneKey } from './redis-commands.ts';
 const scannedMax = 20_000;
 
 /**
- * A Lua script that simulates the passing of time by shortening the lifetimes of keys and hash fields. A lifetime that
- * runs out is set to one millisecond, so that the key expires instead of being deleted.
+ * A Lua script that simulates the passing of time by shortening the lifetimes of keys and hash
+ * fields. A lifetime that runs out is set to one millisecond, so that the key expires instead of
+ * being deleted.
  *
- * The first argument is the time to subtract. The second is all the time skipped so far. Each further argument selects
- * keys: an optional mark, a database number, a space, and either a key or `*` and a prefix, as in `0 lock` or `?0 *`.
- * Keys with the mark `!` or `?` are only inspected. If several arguments select a key, the first counts.
+ * The first argument is the time to subtract. The second is all the time skipped so far. Each
+ * further argument selects keys: an optional mark, a database number, a space, and either a key or
+ * `*` and a prefix, as in `0 lock` or `?0 *`. Keys with the mark `!` or `?` are only inspected. If
+ * several arguments select a key, the first counts.
  *
- * It returns the keys that have run out, and the marked keys that have a lifetime. A `?` key that may be overdue is
- * listed again with `~`. A bare `?` means that a database was too large to scan.
+ * It returns the keys that have run out, and the marked keys that have a lifetime. A `?` key that
+ * may be overdue is listed again with `~`. A bare `?` means that a database was too large to scan.
  */
 export const agingScript = `
 local seen, found, ms = {}, {}, tonumber(ARGV[1])
@@ -53,8 +55,8 @@ const words = (text: string) => new Set(text.split(/\s+/));
 const seeingAllKeys = words('keys scan dbsize randomkey sort sort_ro swapdb');
 
 /**
- * Commands that depend on the clock at most through the lifetimes of keys and fields. Once time has been skipped, any
- * other command gets a note in the result.
+ * Commands that depend on the clock at most through the lifetimes of keys and fields. Once time has
+ * been skipped, any other command gets a note in the result.
  */
 const timeless =
   words(`append decr decrby delex digest get getdel getex getrange getset incr incrby incrbyfloat lcs mget mset
@@ -104,7 +106,10 @@ export function isTimeless(argv: readonly string[]): boolean {
   }
 }
 
-/** How often the server has run commands that may read its clock, from `INFO commandstats`. It counts those of scripts, too. */
+/**
+ * How often the server has run commands that may read its clock, from `INFO commandstats`. It
+ * counts those of scripts, too.
+ */
 export function countClockReads(stats: string, countsLifetimes: boolean): string {
   const isTimed = (name: string) =>
     !isTimeless([name, '*']) ||
@@ -123,7 +128,10 @@ export function isScript(argv: readonly string[]): boolean {
   return /^(?:eval|fcall)/.test(commandName(argv));
 }
 
-/** The texts of scripts, by their hashes. A driver sends each text only once, perhaps during an earlier search. */
+/**
+ * The texts of scripts, by their hashes. A driver sends each text only once, perhaps during an
+ * earlier search.
+ */
 const scripts = new Map<string, string>();
 
 /** Remembers the text of a script, if the command has one. */
@@ -138,7 +146,10 @@ function findScript(argv: readonly string[]): string | undefined {
   return /^eval(?:_ro)?$/.test(commandName(argv)) ? argv[1] : scripts.get(argv[1] ?? '');
 }
 
-/** Whether a script may use the clock in a way that the server doesn't count, as with `SET … PXAT`. Without its text, any argument that is a recent date counts. */
+/**
+ * Whether a script may use the clock in a way that the server doesn't count, as with `SET … PXAT`.
+ * Without its text, any argument that is a recent date counts.
+ */
 export function maySetDeadline(argv: readonly string[]): boolean {
   const text = findScript(argv);
   if (argv.some(isAbsolute)) return true;
@@ -146,7 +157,10 @@ export function maySetDeadline(argv: readonly string[]): boolean {
   return argv.slice(3).some((word) => /^[12]\d{9}(?:\d{3})?$/.test(word));
 }
 
-/** Whether a command is known to use only keys that are among its arguments. For a script, this inspects its text. */
+/**
+ * Whether a command is known to use only keys that are among its arguments. For a script, this
+ * inspects its text.
+ */
 export function namesItsKeys(argv: readonly string[]): boolean {
   if (!isScript(argv)) return !seeingAllKeys.has(commandName(argv));
   const text = findScript(argv);

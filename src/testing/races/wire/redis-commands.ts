@@ -1,6 +1,10 @@
-// Parses and encodes Redis commands. Source: Redis's documentation, "Redis serialization protocol specification".
+// Parses and encodes Redis commands. Source: Redis's documentation, "Redis serialization protocol
+// specification".
 
-/** Commands whose first argument is the only key that they use. Any other command may conflict with everything. */
+/**
+ * Commands whose first argument is the only key that they use. Any other command may conflict with
+ * everything.
+ */
 export const usesOneKey =
   /^(?:[hlsxz]?(?:get|set|incr|decr|len|add|rem|range|card)(?!\w*store)\w*|[lr]p(?:ush|op)x?|h(?:del|m[gs]et|exists)|sismember|smembers|zscore|p?(?:expire(?:at)?|ttl|setex)|persist|append)$/;
 
@@ -41,14 +45,18 @@ export function encodeCommand(argv: readonly string[], encoding: BufferEncoding 
   return Buffer.from(`*${argv.length}\r\n${parts.join('')}`, encoding);
 }
 
-/** The index and unit of the timeout argument of a blocking command, such as BLPOP. Undefined for other commands. */
+/**
+ * The index and unit of the timeout argument of a blocking command, such as BLPOP. Undefined for
+ * other commands.
+ */
 export function timeoutArgument(
   argv: readonly string[],
 ): { at: number; unitMs: number } | undefined {
   const name = commandName(argv);
   if (/^bz?l?mpop$/.test(name)) return { at: 1, unitMs: 1000 };
   if (/^b[lrz]?\w*(?:pop|move)\w*$/.test(name)) return { at: argv.length - 1, unitMs: 1000 };
-  // Walk the options of XREAD in order, because a group, a consumer or a stream may also be named "block".
+  // Walk the options of XREAD in order, because a group, a consumer or a stream may also be named
+  // "block".
   for (let at = 1; name.startsWith('xread') && at < argv.length; at += 1) {
     const word = argv[at]!.toLowerCase();
     if (word === 'streams') break;
@@ -58,7 +66,10 @@ export function timeoutArgument(
   return undefined;
 }
 
-/** Converts an absolute expiry time in a command, as in EXPIREAT, from the tasks' clock to the server's clock. */
+/**
+ * Converts an absolute expiry time in a command, as in EXPIREAT, from the tasks' clock to the
+ * server's clock.
+ */
 export function withServerTime(argv: readonly string[], passedMs: number): readonly string[] {
   const name = commandName(argv);
   const isOption = (word: string, at: number) =>

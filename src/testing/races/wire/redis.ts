@@ -1,4 +1,5 @@
-// Makes the requests of Redis schedulable. Source: Redis's documentation, "Redis serialization protocol specification".
+// Makes the requests of Redis schedulable. Source: Redis's documentation, "Redis serialization
+// protocol specification".
 import { createHash } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { killedMessage } from '../task.ts';
@@ -41,21 +42,22 @@ const reads = /^(?:[hm]?get(?:all)?|exists|p?ttl|.*range.*|.*(?:len|card|members
 /** Only this many of the most recently used keys have their lifetimes follow the tasks' clock. */
 const keysMax = 2000;
 /**
- * The real timeout that a blocking command is sent with. The command is resent until its own timeout has expired by the
- * tasks' clock. So it ends soon even if no other connection is free to unblock it.
+ * The real timeout that a blocking command is sent with. The command is resent until its own
+ * timeout has expired by the tasks' clock. So it ends soon even if no other connection is free to
+ * unblock it.
  */
 const renewalMs = { usual: 1000, alone: 10 };
 const nothing = /^(?:[*$]-1|_)\r\n$/;
 
 /**
- * The state that all sessions with one Redis server share. Each key is stored with its database number, as in `0 lock`,
- * in Latin-1.
+ * The state that all sessions with one Redis server share. Each key is stored with its database
+ * number, as in `0 lock`, in Latin-1.
  */
 interface ServerState {
   readonly keys: Set<string>;
   /**
-   * Keys whose lifetimes weren't shortened when the tasks' clock jumped, because no request had named them and they may
-   * belong to other programs. An empty entry stands for any key.
+   * Keys whose lifetimes weren't shortened when the tasks' clock jumped, because no request had
+   * named them and they may belong to other programs. An empty entry stands for any key.
    */
   readonly unaged: Set<string>;
   /** The keys in `unaged` that may have expired by the tasks' clock. */
@@ -75,12 +77,17 @@ class RedisSession implements Session {
   readonly #sent = { database: '0', watched: new Set<string>(), multi: new Array<Buffer>() };
   readonly #undo = new UndoLog();
   #renewalMs: number | undefined;
-  /** The labels of the commands since a MULTI, if the client sends its transaction one command at a time. */
+  /**
+   * The labels of the commands since a MULTI, if the client sends its transaction one command at a
+   * time.
+   */
   #queued: string[] | undefined;
   #isInMulti = false;
   /** Whether the server has sent a RESP3 type, and so delivers notifications as push messages. */
   #hasPushes = false;
-  /** The subscribed channels and patterns. An UNSUBSCRIBE without arguments gets one reply for each. */
+  /**
+   * The subscribed channels and patterns. An UNSUBSCRIBE without arguments gets one reply for each.
+   */
   readonly #subscriptions = new Set<string>();
 
   constructor(link: ServerLink) {
@@ -142,7 +149,9 @@ class RedisSession implements Session {
     }
   }
 
-  /** Tracks a SUBSCRIBE or UNSUBSCRIBE command, and returns how many replies the server will send. */
+  /**
+   * Tracks a SUBSCRIBE or UNSUBSCRIBE command, and returns how many replies the server will send.
+   */
   #subscribe(argv: readonly string[]): number {
     const [, kind = '', isLeaving] = /^([ps]??)(un)?subscribe$/.exec(commandName(argv)) ?? [];
     const named = argv.slice(1).map((channel) => `${kind} ${channel}`);
@@ -168,8 +177,8 @@ class RedisSession implements Session {
     this.#undo.follow(exchange);
     const { unaged, overdue } = this.#server;
     if (passedMs === 0) for (const keys of [unaged, overdue]) keys.clear();
-    // INFO reports the server's time, so check it if a task sent it. A driver sends INFO only when it opens a
-    // connection.
+    // INFO reports the server's time, so check it if a task sent it. A driver sends INFO only when
+    // it opens a connection.
     const isOwnInfo = commandName(argv) === 'info' && exchange.sender !== undefined;
     const isChecked = passedMs > 0 && (wire.kind === 'step' || wire.kind === 'begin' || isOwnInfo);
     for (const command of commands) {
@@ -188,8 +197,8 @@ class RedisSession implements Session {
   }
 
   /**
-   * Runs scripts, and adds a note if they read the server's clock. A script's text may be unknown, so this compares the
-   * server's command counts before and after.
+   * Runs scripts, and adds a note if they read the server's clock. A script's text may be unknown,
+   * so this compares the server's command counts before and after.
    */
   async #runScripts(commands: readonly (readonly string[])[], bytes: Buffer, wire: WireRequest) {
     const maySeeUnaged = this.#server.unaged.size > 0 && !commands.every(namesItsKeys);
@@ -202,7 +211,10 @@ class RedisSession implements Session {
     return reply;
   }
 
-  /** Adds a note if a command reads the server's clock, or may use a key whose lifetime wasn't shortened. */
+  /**
+   * Adds a note if a command reads the server's clock, or may use a key whose lifetime wasn't
+   * shortened.
+   */
   #checkClock(argv: readonly string[]): void {
     const { unaged, overdue } = this.#server;
     const { database } = this.#sent;
@@ -252,7 +264,8 @@ class RedisSession implements Session {
   async #awaitData(argv: readonly string[], exchange: OutgoingRequest): Promise<readonly Buffer[]> {
     const argument = timeoutArgument(argv);
     const ms = blockingMs(argv);
-    // Don't resend an XREAD from `$`: it would miss the entries that are added between two attempts.
+    // Don't resend an XREAD from `$`: it would miss the entries that are added between two
+    // attempts.
     if (argument === undefined || !(ms > 0) || argv.includes('$')) {
       return this.#link.ask(exchange.bytes, exchange.wire.isLast);
     }
@@ -314,7 +327,8 @@ class RedisSession implements Session {
   notificationText(message: Buffer): string | undefined {
     const start = message.toString('latin1', 0, 24);
     const isPush = start.startsWith('>') && !/^>\d+\r\n\$\d+\r\n[ps]?(?:un)?sub/.test(start);
-    // Only RESP3 lets a subscriber send other commands, whose replies can look like RESP2's messages.
+    // Only RESP3 lets a subscriber send other commands, whose replies can look like RESP2's
+    // messages.
     this.#hasPushes ||= /^[>%=]/.test(start);
     if (!isPush && (this.#hasPushes || !this.isListening || !notification.test(start)))
       return undefined;
@@ -356,8 +370,8 @@ class RedisSession implements Session {
   }
 
   /**
-   * Shortens the lifetimes of keys by `ms`. Redis counts that as a change of the key, so each WATCH that was still
-   * intact is renewed afterward.
+   * Shortens the lifetimes of keys by `ms`. Redis counts that as a change of the key, so each WATCH
+   * that was still intact is renewed afterward.
    */
   async #ageKeys(ms: number, held: readonly RedisSession[]): Promise<void> {
     const { keys, watchers } = this.#server;
@@ -366,7 +380,8 @@ class RedisSession implements Session {
     for (const watcher of watchers) {
       const info = await this.#ask('client', 'list', 'id', String(watcher.id));
       const flags = / flags=(\w+)/.exec(info)?.[1];
-      // Skip a watcher whose connection has closed, or whose transaction will fail anyway (flag `d`).
+      // Skip a watcher whose connection has closed, or whose transaction will fail anyway (flag
+      // `d`).
       if (flags === undefined && !info.startsWith('-')) watchers.delete(watcher);
       else if (flags?.includes('d') === true) continue;
       else if (flags !== undefined && held.includes(watcher) && watcher.#mayRenewWatch)
@@ -418,7 +433,10 @@ class RedisSession implements Session {
     this.#link.note(readsServerClock(asUtf8(key).replace(/^\d+/, 'expired'), advice));
   }
 
-  /** Whether a single WATCH can renew all watched keys, which requires them to be in the current database. */
+  /**
+   * Whether a single WATCH can renew all watched keys, which requires them to be in the current
+   * database.
+   */
   get #mayRenewWatch(): boolean {
     const { database, watched } = this.#sent;
     return [...watched].every((key) => key.startsWith(`${database} `));
@@ -460,15 +478,15 @@ function blockingMs(argv: readonly string[]): number {
 }
 
 /**
- * The arguments of a command that may be keys. A script may append to the names of its keys, so they are returned as
- * prefixes, marked with `*`.
+ * The arguments of a command that may be keys. A script may append to the names of its keys, so
+ * they are returned as prefixes, marked with `*`.
  */
 function keysOf(argv: readonly string[]): readonly string[] {
   const name = commandName(argv);
   if (isScript(argv)) return argv.slice(3, 3 + Number(argv[2])).map((key) => `*${key}`);
   if (upkeep.test(name) || /^(?:keys|scan)$|subscribe$|publish$/.test(name)) return [];
-  // Skip arguments that look like values or patterns. If one is a key with a lifetime after all, it gets a note in the
-  // result.
+  // Skip arguments that look like values or patterns. If one is a key with a lifetime after all, it
+  // gets a note in the result.
   return argv
     .slice(1, usesOneKey.test(name) ? 2 : undefined)
     .filter((word) => /^[^*].{0,999}$/s.test(word));
@@ -477,7 +495,8 @@ function keysOf(argv: readonly string[]): readonly string[] {
 function commandText(argv: readonly string[]): string {
   const [, script = ''] = argv;
   const name = commandName(argv);
-  // Label a script by its hash, so that the label is stable: a driver sends the text at first, and only the hash later.
+  // Label a script by its hash, so that the label is stable: a driver sends the text at first, and
+  // only the hash later.
   const hash = () =>
     name.includes('sha') ? script : createHash('sha1').update(script).digest('hex');
   const shown = name.startsWith('eval') ? [`script ${hash().slice(0, 6)}`, ...argv.slice(3)] : argv;

@@ -1,5 +1,5 @@
-// Follows a statement into the views, routines and triggers that it may run. Names are compared without their schema and
-// their case, so this may find too much.
+// Follows a statement into the views, routines and triggers that it may run. Names are compared
+// without their schema and their case, so this may find too much.
 import { sqlTokens, type SqlDialect } from './sql.ts';
 
 /** A keyword, name, operator or string. Names are in lower case, and nothing has quotes. */
@@ -10,7 +10,10 @@ export interface SqlWord {
   readonly end: number;
 }
 
-/** Code that a server runs when a statement mentions `name`, such as a view, a function or a table's trigger. */
+/**
+ * Code that a server runs when a statement mentions `name`, such as a view, a function or a table's
+ * trigger.
+ */
 export interface SqlDefinition {
   readonly name: string;
   /** The kinds of statement that run the code, such as `insert update`. Empty if all kinds do. */
@@ -26,7 +29,10 @@ const writingVerbs = new Map([
   ['replace', 'insert delete'],
 ]);
 
-/** The definitions that a statement may run, directly or through others. Each level of nesting is one pass over the schema. */
+/**
+ * The definitions that a statement may run, directly or through others. Each level of nesting is
+ * one pass over the schema.
+ */
 export function reachDefinitions<Definition extends SqlDefinition>(
   statement: readonly SqlWord[],
   schema: readonly Definition[],
@@ -77,8 +83,8 @@ function unquote(text: string): string {
 }
 
 /**
- * The word at an index, for comparing with keywords. A string or a quoted name gives `"`, and an index out of range
- * gives `;`.
+ * The word at an index, for comparing with keywords. A string or a quoted name gives `"`, and an
+ * index out of range gives `;`.
  */
 export function codeAt(words: readonly SqlWord[], index: number): string {
   const { kind = 'code', text = ';' } = words[index] ?? {};

@@ -6,7 +6,10 @@ export type SqlDialect = 'postgres' | 'mysql';
 
 /** The SQL of a request. */
 export interface SqlStatement {
-  /** The SQL as the client wrote it. Undefined for a prepared statement whose text the scheduler never saw. */
+  /**
+   * The SQL as the client wrote it. Undefined for a prepared statement whose text the scheduler
+   * never saw.
+   */
   readonly text: string | undefined;
   /** The individual statements, without comments, repeated spaces and the contents of strings. */
   readonly parts: readonly string[];
@@ -20,10 +23,16 @@ const begins = /^(?:begin|start transaction)\b/i;
 export const controlsTransaction =
   /^(?:begin|start transaction|commit|end|rollback|abort|savepoint|release|prepare transaction|xa)\b/i;
 const upkeep = /^(?:$|(?:savepoint|release|deallocate)\b)/i;
-/** Matches statements that set or show a setting, and the queries that drivers send when they connect. */
+/**
+ * Matches statements that set or show a setting, and the queries that drivers send when they
+ * connect.
+ */
 const settings =
   /^(?:(?:set|show|use)\b(?!.*\bselect\b)|select version\(\)|(?:select|with)\b.*\bpg_type\b)/i;
-/** Matches statements that look like session settings but affect other connections, such as SET GLOBAL. */
+/**
+ * Matches statements that look like session settings but affect other connections, such as SET
+ * GLOBAL.
+ */
 const changesServer = /^set (?:global|persist|password|statement|@@global)|\b\w+_lock ?\(/i;
 const writes =
   /^(?:(?:insert|update|delete|merge|replace)\b|with\b.*\b(?:insert|update|delete)\b|select\b.*\bfor (?:no key )?update\b)/i;
@@ -33,7 +42,10 @@ const queries = /^(?:\( ?)*(?:select|with|values|table)\b/i;
 /** Statements that have nothing to commit. */
 const changesNoData =
   /^(?:set|reset|show|use|discard|listen|unlisten|lock|unlock|prepare|close|describe|desc)\b/i;
-/** Keywords that precede a parenthesis, and built-in functions that change nothing. Any other function may write. */
+/**
+ * Keywords that precede a parenthesis, and built-in functions that change nothing. Any other
+ * function may write.
+ */
 const harmlessCalls = new Set(
   `select from where and or not in as on by join using values exists any all some over filter when then else case union lateral
   having limit offset between like is distinct array row cast count sum min max avg coalesce nullif ifnull if greatest least
@@ -44,7 +56,10 @@ const harmlessCalls = new Set(
 );
 const labelMax = { statement: 400, string: 200 };
 
-/** What the scheduler needs to know about SQL text, which may hold several statements. Linear in its length. */
+/**
+ * What the scheduler needs to know about SQL text, which may hold several statements. Linear in its
+ * length.
+ */
 export function describeSql(
   text: string,
   dialect: SqlDialect,
@@ -75,7 +90,10 @@ export function describeSql(
   };
 }
 
-/** Describes a statement whose text is unknown, on the assumption that it may read or write anything. */
+/**
+ * Describes a statement whose text is unknown, on the assumption that it may read or write
+ * anything.
+ */
 export function describeUnknownSql(label: string, values: readonly string[] = []): Description {
   return {
     label,
@@ -96,7 +114,10 @@ function mayWrite(part: string): boolean {
   return writes.test(part) || locksOrStores || calledFunctions(part).length > 0;
 }
 
-/** Whether a statement may run code such as a function, so that its text doesn't show which data it uses. */
+/**
+ * Whether a statement may run code such as a function, so that its text doesn't show which data it
+ * uses.
+ */
 function runsCode(part: string): boolean {
   if (queries.test(part)) return calledFunctions(part).length > 0;
   return !writes.test(part) && !controlsTransaction.test(part);
@@ -125,7 +146,10 @@ const openers = {
   mysql: /['"`#]|--(?=\s|$)|\/\*(?!M?!)/g,
 } satisfies Record<SqlDialect, RegExp>;
 
-/** Separates strings, quoted names and comments from the code. A regular expression for a whole string would overflow the stack. */
+/**
+ * Separates strings, quoted names and comments from the code. A regular expression for a whole
+ * string would overflow the stack.
+ */
 export function sqlTokens(text: string, dialect: SqlDialect): readonly SqlToken[] {
   const tokens: SqlToken[] = [];
   const opener = openers[dialect];
@@ -188,7 +212,9 @@ function withoutQualifiers(sql: string): string {
   return sql.replace(/('[^']*')|(?:["`]\w+["`]\.){0,2}["`](\w+)["`]/g, '$1$2');
 }
 
-/** Shortens a statement for a label. It cuts the columns and values first, to keep the WHERE clause. */
+/**
+ * Shortens a statement for a label. It cuts the columns and values first, to keep the WHERE clause.
+ */
 function statementLabel(sql: string): string {
   const short = sql.replace(/^(select) .{50,}? (from) /i, '$1 … $2 ');
   const [head, condition] = splitAtWhere(short);
@@ -197,7 +223,9 @@ function statementLabel(sql: string): string {
   return `${brief(head, labelMax.statement / 2)} ${brief(condition, labelMax.statement / 2)}`;
 }
 
-/** Splits a statement before its outermost `where`. The second part is empty if it has no `where`. */
+/**
+ * Splits a statement before its outermost `where`. The second part is empty if it has no `where`.
+ */
 export function splitAtWhere(sql: string): readonly [string, string] {
   let found = { depth: Infinity, index: sql.length };
   let depth = 0;
@@ -219,7 +247,9 @@ export function sqlAccess(sql: string, values: readonly string[]): Access {
   return { target: table?.toLowerCase() ?? '', rows, isRead };
 }
 
-/** A short text for the first rows of a result. Only the first row shows the names of the columns. */
+/**
+ * A short text for the first rows of a result. Only the first row shows the names of the columns.
+ */
 export function rowsText(
   columns: readonly string[],
   rows: readonly (readonly string[])[],

@@ -1,4 +1,5 @@
-// The notes that a search adds to its result when it can't make a server behave as a schedule requires.
+// The notes that a search adds to its result when it can't make a server behave as a schedule
+// requires.
 import { brief } from './wire-protocol.ts';
 import type { SearchNote } from '../notes.ts';
 
@@ -19,7 +20,10 @@ export function readsServerClock(
   };
 }
 
-/** The note for a request to an arbitrary server in another process, after the tasks' clock has jumped ahead. */
+/**
+ * The note for a request to an arbitrary server in another process, after the tasks' clock has
+ * jumped ahead.
+ */
 export function foreignClock(label: string, port: number | undefined): SearchNote {
   const ignore =
     port === undefined
@@ -37,8 +41,8 @@ export function withoutValues(label: string): string {
 }
 
 /**
- * The note for a blocked request whose timeout is unknown, or expired by only one of the server's clock and the tasks'
- * clock.
+ * The note for a blocked request whose timeout is unknown, or expired by only one of the server's
+ * clock and the tasks' clock.
  */
 export function timeoutOnServerClock(label: string): SearchNote {
   return {
@@ -49,7 +53,9 @@ export function timeoutOnServerClock(label: string): SearchNote {
   };
 }
 
-/** The note for a transaction that, by the tasks' clock, was idle for longer than its server allows. */
+/**
+ * The note for a transaction that, by the tasks' clock, was idle for longer than its server allows.
+ */
 export function idleTransaction(label: string, timeoutMs: number): SearchNote {
   return {
     topic: 'idle transaction',
@@ -69,7 +75,10 @@ export function timeoutOfDriver(waiter: string, delayMs: number): SearchNote {
   };
 }
 
-/** The note for a task that has written part of an HTTP request, and waits for something before it writes the rest. */
+/**
+ * The note for a task that has written part of an HTTP request, and waits for something before it
+ * writes the rest.
+ */
 export function streamedRequest(task: string, port: number | undefined): SearchNote {
   const ignore =
     port === undefined ? '' : `, or pass { ignorePorts: [${port}] } if its order doesn't matter`;
@@ -101,7 +110,10 @@ export function unagedKey(key: string): SearchNote {
   };
 }
 
-/** The note for a Redis notification that the scheduler may have caused by shortening a key's lifetime. */
+/**
+ * The note for a Redis notification that the scheduler may have caused by shortening a key's
+ * lifetime.
+ */
 export function noticedAging(label: string): SearchNote {
   return {
     topic: 'aging',
@@ -121,7 +133,9 @@ export function ambiguousRequest(names: readonly string[]): SearchNote {
   };
 }
 
-/** The note for an HTTP response that another process streams, so that its parts can't be scheduled. */
+/**
+ * The note for an HTTP response that another process streams, so that its parts can't be scheduled.
+ */
 export function foreignStream(task: string): SearchNote {
   return {
     topic: 'stream',
