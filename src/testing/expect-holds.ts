@@ -34,8 +34,11 @@ import type { CheckResult } from '../check/result.ts';
  * @throws Error if the verdict is `violated` or `unknown`; FaultlineError and SpecError like
  *   `checkSync`.
  *
- * @example it('holds for two participants, one of which may crash', () => { const { distinctStates } =
- * expectHolds(twoPhaseCommit, { size: 'tiny' }); expect(distinctStates).toBe(8041); });
+ * @example
+ * it('holds for two participants, one of which may crash', () => {
+ *   const { distinctStates } = expectHolds(twoPhaseCommit, { size: 'tiny' });
+ *   expect(distinctStates).toBe(8041);
+ * });
  */
 export function expectHolds(protocol: Protocol, options: CheckOptions = {}): CheckResult {
   const started = performance.now();

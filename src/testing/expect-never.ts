@@ -37,9 +37,19 @@ export interface NeverOptions extends Omit<MachineNotes, 'name'>, Pick<CheckOpti
  *   no event left its initial state, or `isWrong` asks for a state that other payloads or a higher
  *   limit may reach, or the test has too little time. FaultlineError like `checkSync`.
  *
- * @example const cart = createMachine({ context: { items: 0 }, on: { add: { guard: ({ context }) => context.items < 3,
- * actions: assign({ items: ({ context }) => context.items + 1 }), }, }, }); it('never holds more than three items', ()
- * => { expectNever(cart, ({ context }) => context.items > 3); });
+ * @example
+ * const cart = createMachine({
+ *   context: { items: 0 },
+ *   on: {
+ *     add: {
+ *       guard: ({ context }) => context.items < 3,
+ *       actions: assign({ items: ({ context }) => context.items + 1 }),
+ *     },
+ *   },
+ * });
+ * it('never holds more than three items', () => {
+ *   expectNever(cart, ({ context }) => context.items > 3);
+ * });
  */
 export function expectNever<Machine extends AnyStateMachine>(
   machine: Machine,
