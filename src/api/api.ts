@@ -51,14 +51,12 @@ export type { Budgets } from '../protocol/budgets.ts';
 export type { Faults, Network, Time } from '../protocol/faults.ts';
 export {
   defaultFairness,
-  propertiesFor,
   strong,
   weak,
-  type AbstractProcess,
-  type AbstractState,
   type ActionClass,
   type Fairness,
-} from '../protocol/property.ts';
+} from '../protocol/fairness.ts';
+export { propertiesFor, type AbstractProcess, type AbstractState } from '../protocol/property.ts';
 export {
   type LookCell,
   type LookCells,

@@ -4,14 +4,8 @@ import type { Progress } from '../engine/explore/breadth-first.ts';
 import type { Faults, Network, Time } from '../protocol/faults.ts';
 import { modelOf } from '../protocol/model.ts';
 import { integer } from '../protocol/parameters.ts';
-import {
-  propertiesFor,
-  strong,
-  weak,
-  type ActionClass,
-  type Fairness,
-  type Property,
-} from '../protocol/property.ts';
+import { strong, weak, type ActionClass, type Fairness } from '../protocol/fairness.ts';
+import { propertiesFor, type Property } from '../protocol/property.ts';
 import { defineProtocol } from '../protocol/protocol.ts';
 import { role, type Received, type Sent } from '../protocol/role.ts';
 import type { View } from '../protocol/view.ts';

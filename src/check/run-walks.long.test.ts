@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createMachine } from 'xstate';
-import { weak, type Fairness } from '../protocol/property.ts';
+import { weak, type Fairness } from '../protocol/fairness.ts';
 import { defineProtocol } from '../protocol/protocol.ts';
 import { role } from '../protocol/role.ts';
 import type { SpecError } from '../engine/verdict/trace.ts';

@@ -2,13 +2,8 @@
 import type { AnyStateMachine } from 'xstate';
 import { FaultlineError, requireKeys, requireKind, type Keys } from '../base/errors.ts';
 import { monitorRules } from './observer.ts';
-import {
-  fairnessIn,
-  livenessNoteKeys,
-  type Fairness,
-  type LivenessNotes,
-  type Property,
-} from './property.ts';
+import type { Fairness } from './fairness.ts';
+import { fairnessIn, livenessNoteKeys, type LivenessNotes, type Property } from './property.ts';
 import { excused, type Premises, type UnlessFault } from './premises.ts';
 import type { View } from './view.ts';
 

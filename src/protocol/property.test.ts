@@ -1,12 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import {
-  defaultFairness,
-  isLiveness,
-  propertiesFor,
-  strong,
-  weak,
-  type ActionClass,
-} from './property.ts';
+import { defaultFairness, strong, weak, type ActionClass } from './fairness.ts';
+import { isLiveness, propertiesFor } from './property.ts';
 import { defineProtocol } from './protocol.ts';
 
 describe('weak and strong', () => {

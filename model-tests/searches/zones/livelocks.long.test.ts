@@ -10,7 +10,7 @@ import {
 } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, emit, fromPromise } from 'xstate';
-import type { Fairness } from '../../../src/protocol/property.ts';
+import type { Fairness } from '../../../src/protocol/fairness.ts';
 import { ZoneRun } from '../../../src/searches/zones/zone-run.ts';
 
 const { etcdLeader, zooKeeperLeader } = (await import(

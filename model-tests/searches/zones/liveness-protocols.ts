@@ -5,7 +5,7 @@
 import { defineProtocol, monitor, strong, weak, type Protocol } from '#faultline';
 import { createMachine } from 'xstate';
 import type { Faults, Network, Time } from '../../../src/protocol/faults.ts';
-import { defaultFairness, type Fairness } from '../../../src/protocol/property.ts';
+import { defaultFairness, type Fairness } from '../../../src/protocol/fairness.ts';
 import type { View } from '../../../src/protocol/view.ts';
 import { Random } from '../../../src/base/random.ts';
 import {

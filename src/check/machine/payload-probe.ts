@@ -19,15 +19,8 @@ import {
   readyToExplore,
   type ChartRun,
 } from '../../engine/statechart/chart.ts';
-import {
-  isId,
-  lateLists,
-  calledNames,
-  numbered,
-  Payload,
-  payloadOf,
-  withFunctions,
-} from './payload.ts';
+import { numbered, withFunctions } from './payload-examples.ts';
+import { isId, lateLists, calledNames, Payload, payloadOf } from './payload.ts';
 import { keyOfInvoke } from './structure.ts';
 import { isRecord } from '../../protocol/records.ts';
 import { actorEvents, isMachine } from '../../engine/xstate.ts';

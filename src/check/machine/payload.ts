@@ -1,7 +1,6 @@
+/** Records how a machine uses a value that isn't known yet, and makes examples of that value. */
 import { outsideActor, outsideMark } from '../../engine/statechart/outside-actor.ts';
-import { parseFunction, type SyntaxNode } from '../../engine/functions/function-source.ts';
-import { withParts } from '../../protocol/values/copies.ts';
-import { searchedBy } from './searched-values.ts';
+import { calledSuffix, exampleMember, isPlainData, numbered } from './payload-examples.ts';
 
 type Kind = 'text' | 'number' | 'list' | 'record' | 'actor' | 'function';
 
@@ -64,8 +63,8 @@ export const calledNames = new Set<string>();
 /** The unknown values that the current step has read from a field called `type`. */
 export const typesRead: Payload[] = [];
 
-/** The payloads that were read since {@link tryValues} began to evaluate a guard. */
-const read = new Set<Payload>();
+/** The payloads that were read since `tryValues` began to evaluate a guard. */
+export const payloadsRead = new Set<Payload>();
 
 /**
  * The prototype for the target of each proxy that stands for an unknown value. It keeps the proxy
@@ -136,8 +135,7 @@ export class Payload {
   #isListing = false;
   #settled: unknown;
   /**
-   * The candidate value that the machine gets in place of the proxy, while {@link tryValues} tries
-   * it.
+   * The candidate value that the machine gets in place of the proxy, while `tryValues` tries it.
    */
   #tried: { readonly value: unknown } | undefined;
 
@@ -332,7 +330,9 @@ export class Payload {
           (records, [field, payload]) =>
             records
               .flatMap((record) =>
-                payload.examples(depth + 1).map((one) => ({ ...record, ...memberOf(field, one) })),
+                payload
+                  .examples(depth + 1)
+                  .map((one) => ({ ...record, ...exampleMember(field, one) })),
               )
               .slice(0, examplesMax),
           [{}],
@@ -408,8 +408,8 @@ export class Payload {
       const { value, did } = best;
       this.#tried = { value };
       known.add(did);
-      // Evaluate once more, so that `read` holds the payloads that the guard reads with this value.
-      // The caller tries those next.
+      // Evaluate once more, so that `payloadsRead` holds the payloads that the guard reads with
+      // this value. The caller tries those next.
       evaluate();
       if (Array.isArray(value) && value.length > 0) this.#lengths.add(value.length);
       else this.#compared.add(value);
@@ -433,7 +433,7 @@ export class Payload {
   static triedIn(value: unknown, depth = 3): unknown {
     const payload = payloadOf(value);
     if (payload !== undefined) return payload.#tried === undefined ? value : payload.#tried.value;
-    if (!isPlain(value) || depth === 0) return value;
+    if (!isPlainData(value) || depth === 0) return value;
     const parts = Object.entries(value).map(([key, part]) => {
       return [key, Payload.triedIn(part, depth - 1)] as const;
     });
@@ -446,7 +446,7 @@ export class Payload {
    */
   #has(key: string | symbol): boolean {
     if (marksOfActors.has(key)) return false;
-    if (typeof key === 'string') read.add(this.#child(key));
+    if (typeof key === 'string') payloadsRead.add(this.#child(key));
     return true;
   }
 
@@ -468,7 +468,7 @@ export class Payload {
    * or else the proxy.
    */
   #value(): unknown {
-    read.add(this);
+    payloadsRead.add(this);
     return this.#tried === undefined ? this.asValue() : this.#tried.value;
   }
 
@@ -563,7 +563,7 @@ export class Payload {
     }
     if (key !== Symbol.toPrimitive) return undefined;
     return (hint: string) => {
-      read.add(this);
+      payloadsRead.add(this);
       this.#isRead = true;
       if (hint === 'number') {
         this.#isNumeric = true;
@@ -578,118 +578,11 @@ export class Payload {
   }
 }
 
-/**
- * The suffix of the field that holds the result of a payload's method, as in `accepts ()`. The
- * space distinguishes this from a field such as `isOnline()`, which says what a call into the
- * application returns.
- */
-const calledSuffix = ' ()';
-
-function memberOf(field: string, example: unknown): object {
-  if (!field.endsWith(calledSuffix)) return { [field]: example };
-  return { [field.slice(0, -calledSuffix.length)]: { [resultKey]: example } };
-}
-
-/**
- * JSON has no functions, so an example has an object with only this key in place of a function. Its
- * value is the function's result: `{ "accepts": { "()": true } }`.
- */
-const resultKey = '()';
-
-const functions = new Map<string, () => unknown>();
-
-/**
- * A copy of an example from an `--events` file, with a function in place of each object of the form
- * `{ "()": result }`.
- */
-export function withFunctions<Value>(example: Value): Value {
-  if (!isPlain(example)) return example;
-  if (!Object.hasOwn(example, resultKey)) return withParts(example, withFunctions) as Value;
-  // Equal examples must give the same function with the same text, because states are compared by
-  // the texts of their functions.
-  const text = JSON.stringify(example);
-  const result = withFunctions(example[resultKey]);
-  const made =
-    functions.get(text) ??
-    Object.assign(() => result, { toJSON: () => example, toString: () => text });
-  functions.set(text, made);
-  return made as Value;
-}
-
 /** Values that a guard may compare a payload with. */
-interface Literals {
+export interface Literals {
   readonly texts: readonly string[];
   readonly numbers: readonly number[];
   readonly others: readonly unknown[];
-}
-
-/**
- * Finds values of payloads that matter to a guard: those that change what it returns, or let it
- * read more of a payload. The values come from the code of the guard and from what it is given.
- *
- * @param given - The context and the parameters of the guard.
- * @param evaluate - Evaluates the guard with these.
- * @returns Whether the guard depends on a payload.
- *
- * Cost: a microsecond for each payload and value.
- */
-export function tryValues(
-  guard: object,
-  given: readonly unknown[],
-  evaluate: (given: readonly unknown[]) => unknown,
-): boolean {
-  const describe = (): string => {
-    read.clear();
-    let result: string;
-    try {
-      result = String(Boolean(evaluate(given.map((one) => Payload.triedIn(one)))));
-    } catch {
-      result = 'throws';
-    }
-    return `${result} ${read.size}`;
-  };
-  const known = new Set<string>();
-  const searched = searchedBy(() => known.add(describe()));
-  const inContext = given.flatMap((one) => valuesIn(one));
-  const literals = literalsIn(guard, inContext, searched);
-  // The loop also visits the payloads that it adds, which the guard only reads with some candidate
-  // value.
-  const open = new Set([...read, ...inContext.flatMap((value) => payloadOf(value) ?? [])]);
-  let depends = read.size > 0;
-  for (const payload of open) {
-    if (!payload.tryEach(literals, known, describe)) continue;
-    depends = true;
-    for (const one of read) open.add(one);
-  }
-  for (const payload of open) payload.forget();
-  return depends;
-}
-
-/**
- * The candidate values for a guard's payloads: the strings and numbers in its code and in the
- * collections that it searches, and the values in its context.
- */
-function literalsIn(
-  guard: object,
-  others: readonly unknown[],
-  searched: readonly (string | number)[],
-): Literals {
-  const { strings = [], nodes = [] } = parseFunction(guard) ?? {};
-  return {
-    texts: [...strings, ...searched.filter((one) => typeof one === 'string')],
-    numbers: [...nodes.flatMap(numbersIn), ...searched.filter((one) => typeof one === 'number')],
-    others,
-  };
-}
-
-/**
- * The value of a number literal, or the numbers in a regular expression, such as the length in
- * `/^\d{6}$/`.
- */
-function numbersIn(node: SyntaxNode): readonly number[] {
-  if (node.type !== 'Literal') return [];
-  if (typeof node.value === 'number') return [node.value];
-  return node.regex?.pattern.match(/\b\d+\b/g)?.map(Number) ?? [];
 }
 
 /**
@@ -703,31 +596,3 @@ function lengthsIn(numbers: readonly number[]): readonly number[] {
 
 /** The longest list that is tried as the value of a payload. */
 const listMax = 12;
-
-/**
- * A variant of an example that differs from it: for the index 1, `{ name: 'name' }` becomes
- * `{ name: 'name2' }`, and numbers grow by 1.
- */
-export function numbered(example: unknown, index: number, depth = 1): unknown {
-  if (typeof example === 'string') return `${example}${index + 1}`;
-  if (typeof example === 'number') return example + index;
-  if (depth === 0 || !isPlain(example) || Array.isArray(example)) return example;
-  return Object.fromEntries(
-    Object.entries(example).map(([key, part]) => [key, numbered(part, index, depth - 1)]),
-  );
-}
-
-/**
- * The leaf values in a context, including the proxies for unknown payloads, without the objects
- * that contain them.
- */
-function valuesIn(value: unknown, depth = 3): readonly unknown[] {
-  if (payloadOf(value) !== undefined || !isPlain(value)) return (value ?? '') === '' ? [] : [value];
-  return depth === 0 ? [] : Object.values(value).flatMap((part) => valuesIn(part, depth - 1));
-}
-
-function isPlain(value: unknown): value is Readonly<Record<string, unknown>> {
-  if (typeof value !== 'object' || value === null || outsideMark(value) !== undefined) return false;
-  const prototype: unknown = Object.getPrototypeOf(value);
-  return prototype === Object.prototype || Array.isArray(value);
-}

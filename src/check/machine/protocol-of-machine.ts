@@ -13,7 +13,7 @@ import { defineProtocol, type Protocol } from '../../protocol/protocol.ts';
 import { role, type RoleOptions } from '../../protocol/role.ts';
 import { transitionsLost } from './machine-from-json.ts';
 import { madeUpArguments, readWhileMade } from './machine-factories.ts';
-import { withFunctions } from './payload.ts';
+import { withFunctions } from './payload-examples.ts';
 import { examplePayloads, namesInCode } from './payload-probe.ts';
 import { requireXStateInside, routeType } from '../../engine/xstate.ts';
 import { implementMissing } from './missing-names.ts';

@@ -1,5 +1,6 @@
 import { isActor } from '../../engine/statechart/actor-tree.ts';
-import { payloadOf, tryValues } from './payload.ts';
+import { tryValues } from './guard-values.ts';
+import { payloadOf } from './payload.ts';
 import { answerIn, guardResultOf, type Ask } from './program-answers.ts';
 import type { GuardCall } from '../../protocol/policy.ts';
 

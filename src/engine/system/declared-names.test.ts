@@ -9,7 +9,7 @@ import {
   type AnyStateMachine,
 } from 'xstate';
 import { boolean, integer } from '../../protocol/parameters.ts';
-import { weak, type Fairness } from '../../protocol/property.ts';
+import { weak, type Fairness } from '../../protocol/fairness.ts';
 import { defineProtocol } from '../../protocol/protocol.ts';
 import { role } from '../../protocol/role.ts';
 import { checkSync } from '../../check/check.ts';

@@ -10,7 +10,7 @@ import {
   withFairRepairs,
   type ActionClass,
   type Fairness,
-} from '../../protocol/property.ts';
+} from '../../protocol/fairness.ts';
 import { hasActors, matchesType } from '../statechart/chart.ts';
 import { timerNamesIn, timersCalled } from '../statechart/names.ts';
 import {

@@ -1,7 +1,8 @@
 import { describe, expect, it, vi } from 'vitest';
 import { createMachine } from 'xstate';
 import { modelOf } from '../../protocol/model.ts';
-import { weak, type Fairness, type Property } from '../../protocol/property.ts';
+import { weak, type Fairness } from '../../protocol/fairness.ts';
+import type { Property } from '../../protocol/property.ts';
 import { defineProtocol } from '../../protocol/protocol.ts';
 import { role } from '../../protocol/role.ts';
 import type { Action } from '../system/action.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createMachine, emit, fromPromise, type AnyStateMachine } from 'xstate';
-import { strong, weak, type Fairness } from '../../protocol/property.ts';
+import { strong, weak, type Fairness } from '../../protocol/fairness.ts';
 import { defineProtocol } from '../../protocol/protocol.ts';
 import { role } from '../../protocol/role.ts';
 import { checkSync } from '../../check/check.ts';

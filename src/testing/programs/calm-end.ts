@@ -4,7 +4,8 @@ import {
   type OfferKind,
 } from '../../searches/walks/live-strategies.ts';
 import { hasTrait } from '../../protocol/property-scopes.ts';
-import type { ActionClass, Property } from '../../protocol/property.ts';
+import type { ActionClass } from '../../protocol/fairness.ts';
+import type { Property } from '../../protocol/property.ts';
 import { drawFraction } from '../../base/random.ts';
 import type { LiveModel } from './live-model.ts';
 import { LiveRun, type LiveRunOptions } from './live-run.ts';
