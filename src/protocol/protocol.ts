@@ -27,7 +27,15 @@ import {
   type Property,
   type PropertyTools,
 } from './property.ts';
-import type { ChartOf, ParametersIn, RoleRecord, RolesFunction, RolesIn, StartOf } from './role.ts';
+import type {
+  ChartOf,
+  ParametersIn,
+  Role,
+  RoleRecord,
+  RolesFunction,
+  RolesIn,
+  StartOf,
+} from './role.ts';
 import { checkedTextbookRuns, type TextbookRun } from './textbook-run.ts';
 import { validateDeclaration } from './validation.ts';
 import type {
@@ -647,4 +655,13 @@ export function withProperties(protocol: Protocol, names: readonly string[]): Pr
     properties: asked(protocol.properties),
     expectationsFor: (...model) => asked(protocol.expectationsFor(...model)),
   };
+}
+
+/** A protocol with a change applied to each role. */
+export function withChangedRoles(protocol: Protocol, change: (role: Role) => Role): Protocol {
+  const rolesFor: Protocol['rolesFor'] = (parameters) =>
+    Object.fromEntries(
+      Object.entries(protocol.rolesFor(parameters)).map(([name, role]) => [name, change(role)]),
+    );
+  return { ...protocol, rolesFor };
 }

@@ -7,7 +7,6 @@
  */
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { strictPolicy, type ProcessPolicy } from './policy.ts';
-import type { Protocol } from './protocol.ts';
 import type { Envelope, ProcessId, Role } from './role.ts';
 
 /** What a server keeps for each connection. */
@@ -164,15 +163,6 @@ export function requestLosses(
  */
 export function resendIndex([head]: readonly EventObject[]): number {
   return head?.type === restoreWatches ? 1 : 0;
-}
-
-/** A protocol with a change applied to each role. */
-export function withChangedRoles(protocol: Protocol, change: (role: Role) => Role): Protocol {
-  const rolesFor: Protocol['rolesFor'] = (parameters) =>
-    Object.fromEntries(
-      Object.entries(protocol.rolesFor(parameters)).map(([name, role]) => [name, change(role)]),
-    );
-  return { ...protocol, rolesFor };
 }
 
 /**

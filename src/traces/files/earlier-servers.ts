@@ -7,9 +7,8 @@ import { hasSessions } from '../../engine/system/sessions.ts';
 import { limitOf } from '../../protocol/faults.ts';
 import { hasEarlierRules, type ProcessDeclaration } from '../../protocol/process-declarations.ts';
 import type { Model } from '../../protocol/model.ts';
-import type { Protocol } from '../../protocol/protocol.ts';
+import { withChangedRoles, type Protocol } from '../../protocol/protocol.ts';
 import type { Role } from '../../protocol/role.ts';
-import { withChangedRoles } from '../../protocol/server-crashes.ts';
 import type { ServerTraits, ServerVersion } from '../../protocol/server.ts';
 
 /**

@@ -6,7 +6,7 @@ import {
 } from '../../engine/system/time/clock-probe.ts';
 import { isCounted, withoutUnused } from '../../protocol/faults.ts';
 import { hasClocks, type Model } from '../../protocol/model.ts';
-import type { Protocol } from '../../protocol/protocol.ts';
+import { withChangedRoles, type Protocol } from '../../protocol/protocol.ts';
 import {
   begin,
   branchOf,
@@ -23,7 +23,6 @@ import { ModelStepper } from '../simulation/stepper.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 import { checkDigits } from './check-digits.ts';
 import { withEarlierClockErrors } from './earlier-drift.ts';
-import { withChangedRoles } from '../../protocol/server-crashes.ts';
 import {
   rulesStampOf,
   withEarlierServers,

@@ -9,9 +9,9 @@ import {
   type FaultKindOn,
 } from '../../protocol/faults.ts';
 import { modelOf, withFlags, type Model, type ModelChoices } from '../../protocol/model.ts';
-import { withChangedRoles, withoutConnections } from '../../protocol/server-crashes.ts';
+import { withoutConnections } from '../../protocol/server-crashes.ts';
 import { mostOf, uncountedExcuses } from '../../protocol/premises.ts';
-import type { Protocol } from '../../protocol/protocol.ts';
+import { withChangedRoles, type Protocol } from '../../protocol/protocol.ts';
 import type { ProcessId } from '../../protocol/role.ts';
 import type { EventData } from '../../engine/system/action.ts';
 
