@@ -59,11 +59,8 @@ export interface ServerTraits {
    * no lag.
    */
   readonly withLag?: ((role: Role) => Partial<Role>) | undefined;
-  /**
-   * Whether timers that the user doesn't know of end a failure, such as a failover. They fire under
-   * any fairness.
-   */
-  readonly recoversByTimers?: boolean;
+  /** The hidden timers that end a failure, such as a failover. They fire under any fairness. */
+  readonly recoveryTimers?: readonly string[];
   /**
    * What a crash of the server does to its connections. In a model, only a server that can crash
    * has this field.

@@ -73,6 +73,7 @@ describe.each(servers)('A call to $name', ({ make, write, read, valueIn }) => {
       checkText(checkSync(hasty(server)), {
         columns: 120,
         unicode: true,
+        seconds: 0,
         palette: plainPalette,
       });
     expect(textOf(make())).toContain('Concurrent calls to server can overtake each other.');
@@ -110,10 +111,34 @@ describe.each(servers)('A call to $name', ({ make, write, read, valueIn }) => {
   it.each<[string, Faults, Time?]>([
     ['a restart of the client', restartOf('client')],
     ['a restart of the server', restartOf('server')],
+    ['a crash within a step', restartOf('client', true)],
     ['a pause in a timed model', { pause: { max: 1 } }, timed],
   ])('has the same states in each interpreter, with %s', async (_, faults, time = undefined) => {
     const client = pipelining([write(1), write(1), write(2)], () => false);
     expect(await verdictOn(withClient(make(), client, faults, time))).toBe('holds');
+  });
+
+  it('can leave in a step that a crash interrupts, while an earlier call never does', () => {
+    const sends = (server: Role) => {
+      const client = createMachine({
+        on: { go: { target: '.sent' } },
+        initial: 'idle',
+        states: { idle: {}, sent: { entry: sendAll(write(1), write(2)), type: 'final' } },
+      });
+      return defineProtocol({
+        id: 'cut',
+        roles: () => ({ server, client: role(client, { stimuli: ['go'] }) }),
+        faults: { crash: { max: 1, roles: ['client'], cutsBroadcast: true } },
+        properties: ({ stepInvariant }) => ({
+          prefix: stepInvariant('the second call never leaves alone', (before, after) => {
+            const calls = after.messages.map((one) => (one as EventData).call);
+            return before.messages.length > 0 || calls.join() !== '2';
+          }),
+        }),
+      });
+    };
+    const verdicts = [make(), make(true)].map((server) => checkSync(sends(server)).verdict);
+    expect(verdicts).toEqual(['violated', 'holds']);
   });
 
   it('eventually runs, although a poll keeps overtaking it', () => {
@@ -218,4 +243,23 @@ it.each<[string, Role, object[], string[]]>([
     }),
   });
   expect(checkSync(protocol).verdict).toBe('holds');
+});
+
+it('assumes no expiry of a key, although a failover ends under any fairness', () => {
+  const setting = send('server', { type: 'command', args: ['SET', 'a', 1, 'PX', 1000] });
+  const protocol = defineProtocol({
+    id: 'expiry',
+    roles: () => ({
+      server: redis({ failovers: 1 }),
+      client: role(createMachine({ entry: setting })),
+    }),
+    properties: ({ eventuallyAlways }) => ({
+      ends: eventuallyAlways(
+        'the key is gone',
+        (view) => view.process('server').context.data?.a === undefined,
+        { fairness: [weak('deliver')] },
+      ),
+    }),
+  });
+  expect(checkSync(protocol).verdict).toBe('violated');
 });

@@ -150,7 +150,7 @@ export function etcd(given: EtcdOptions = {}): Role {
       overtakes,
       earlier: { beforeConnections: { chart: server, durable: [] } },
     }),
-    recoversByTimers: compactions > 0,
+    recoveryTimers: compactions > 0 ? ['catchUp'] : [],
     chartBeforeLag: (own: typeof server) =>
       alterChart(sortingBy('key', own), {
         states: { serving: { on: { fallBehind: { guard: () => false } } } },

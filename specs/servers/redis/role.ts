@@ -178,7 +178,10 @@ export function redis<const Count extends number | undefined = undefined>(
       ...(!ordered && { beforeCrashes: { durable } }),
       ...(given.ordered === undefined && { beforeConnections: {} }),
     },
-    ...(failovers > 0 && { recoversByTimers: true, chartBeforeLag: withPlainFailovers }),
+    ...(failovers > 0 && {
+      recoveryTimers: ['promotion', 'reconnect *'],
+      chartBeforeLag: withPlainFailovers,
+    }),
     withRestarts: (own) => ({
       chart: alterChart(own.chart, {
         on: {

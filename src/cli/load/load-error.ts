@@ -38,6 +38,7 @@ export function loadError(
 }
 
 function loadFix(message: string, isSyntax: boolean, when: 'loaded' | 'set up'): string {
+  if (/\uFFFD|encoding utf-8/.test(message)) return 'save the file as UTF-8.';
   const missing = /Could not resolve "([^"]+)"/.exec(message)?.[1];
   if (missing !== undefined && !/^[./]/.test(missing)) {
     return `install the package, or move the machine to a file that doesn't import it.`;

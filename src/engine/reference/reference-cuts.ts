@@ -6,7 +6,8 @@ import { canFail, subsetsOf } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
 import { durablePart, emptyDisk } from '../../protocol/role.ts';
 import { hears } from '../statechart/chart.ts';
-import { deliversDuplicate, queueIndex } from '../../protocol/server.ts';
+import type { Envelope } from '../../protocol/role.ts';
+import { deliversDuplicate, overtakesAll, shareQueue } from '../../protocol/server.ts';
 import { orphansAfterStep } from './reference-failures.ts';
 import { isClosing } from './reference-servers.ts';
 import { commitsFirst, cutsSteps, storesTimers, writesTimer } from '../system/server-restarts.ts';
@@ -135,7 +136,7 @@ function cutsOf(model: Model, started: StartedStep): StepCut[] {
 
 /**
  * Whether a subset of a step's messages respects fifo order: if a message was sent, so were all
- * earlier messages for the same queue.
+ * earlier messages for the same queue that it can't overtake.
  */
 function isInOrder(
   model: Model,
@@ -143,14 +144,13 @@ function isInOrder(
   stepEffects: readonly StepEffect[],
   sent: readonly number[],
 ): boolean {
-  const missed = new Set<unknown>();
+  const missed: Envelope[] = [];
   return stepEffects.every((effect) => {
     if (effect.kind === 'write' || effect.message === 0) return true;
-    const { type, to } = effect.emission.event as { readonly type: string; readonly to: string };
-    const index = queueIndex(model, { type, from, to });
-    if (index === undefined) return true;
-    if (!sent.includes(effect.message)) missed.add(`${to} ${index}`);
-    return !sent.includes(effect.message) || !missed.has(`${to} ${index}`);
+    const message = { ...effect.emission.event, from } as Envelope;
+    const ahead = missed.filter((earlier) => shareQueue(model, earlier, message));
+    if (!sent.includes(effect.message)) missed.push(message);
+    return !sent.includes(effect.message) || overtakesAll(model, message, ahead);
   });
 }
 

@@ -15,7 +15,7 @@ import { durablePart, emptyDisk } from '../../protocol/role.ts';
 import { hears } from '../statechart/chart.ts';
 import { canonical } from '../../protocol/plain-data.ts';
 import type { Envelope } from '../../protocol/role.ts';
-import { shareQueue } from '../../protocol/server.ts';
+import { overtakesAll, shareQueue } from '../../protocol/server.ts';
 import type { LocalStep } from '../statechart/local-step.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 import { suspicionsAtSend } from './accurate-timeouts.ts';
@@ -283,7 +283,7 @@ export class ProcessSteps {
 
   /**
    * Every way in which a crash can interrupt a step. In a queue, no message arrives without those
-   * before it.
+   * before it, unless it can overtake them.
    */
   #cutsOf(index: number, step: LocalStep, written: Context): readonly CutOff[] {
     const { model } = this.stateSlots;
@@ -292,8 +292,11 @@ export class ProcessSteps {
     const cuts = cutSteps(step, written, this.table(index).declaration, isHeard);
     const from = processes[index]!.id;
     const isBehind = (sent: number, at: number) => {
-      const [later, earlier] = [sent, at].map((one) => ({ ...step.emissions[one]!.event, from }));
-      return at < sent && shareQueue(model, later as Envelope, earlier as Envelope);
+      const later = { ...step.emissions[sent]!.event, from } as Envelope;
+      const earlier = { ...step.emissions[at]!.event, from } as Envelope;
+      return (
+        at < sent && shareQueue(model, later, earlier) && !overtakesAll(model, later, [earlier])
+      );
     };
     return cuts.filter(({ sentIndices }) =>
       [...sentIndices].every((sent) =>

@@ -46,8 +46,8 @@ export function fairnessByProcess(
 ): readonly ProcessFairness[] {
   const ids = model.processes.map(({ id }) => id);
   const repairs = model.faults.partition?.mustHeal === true ? (['heal'] as const) : [];
-  const all = [...withFairRepairs(fairness, repairs), ...fairRecoveries(model, fairness)];
-  return all.flatMap(({ kind, of }): readonly ProcessFairness[] => {
+  const all = withFairRepairs(fairness, repairs);
+  const declared = all.flatMap(({ kind, of }): readonly ProcessFairness[] => {
     // Ticks are strongly fair, because a real clock doesn't allow endless pauses or crashes within
     // one instant.
     if (of.kind === 'tick') return model.time.timeouts === 'timed' ? [{ kind: 'strong', of }] : [];
@@ -88,21 +88,22 @@ export function fairnessByProcess(
       }));
     });
   });
+  return [...declared, ...fairRecoveries(model, fairness)];
 }
 
 /**
  * A ready-made server eventually ends a lag or a failover. The user hasn't written these steps, and
  * can't know them.
  */
-function fairRecoveries(model: Model, fairness: readonly Fairness[]): readonly Fairness[] {
+function fairRecoveries(model: Model, fairness: readonly Fairness[]): readonly ProcessFairness[] {
   if (fairness.length === 0) return [];
   const isMissing = (kind: ActionClass['kind']) =>
     !fairness.some(({ of }) => of.kind === kind && Object.keys(of).length === 1);
   return model.processes.flatMap(({ id: process, server }) => [
     ...(server?.withLag && isMissing('answer') ? [weak({ kind: 'answer', process })] : []),
-    ...(server?.recoversByTimers && isMissing('timeout')
-      ? [weak({ kind: 'timeout', process })]
-      : []),
+    ...(isMissing('timeout') ? (server?.recoveryTimers ?? []) : []).map((timer) =>
+      weak({ kind: 'timeout', process, timer }),
+    ),
   ]);
 }
 

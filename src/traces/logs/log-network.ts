@@ -1,6 +1,6 @@
 import type { Model } from '../../protocol/model.ts';
 import type { ProcessId } from '../../protocol/role.ts';
-import { networkBetween } from '../../protocol/server.ts';
+import { networkBetween, overtakesAll } from '../../protocol/server.ts';
 import type { Action, EventData } from '../../engine/system/action.ts';
 import { queueFor, messageKey, ordersFrom } from '../../engine/reference/reference-network.ts';
 import type { ReferenceMessage, ReferenceState } from '../../engine/reference/reference-state.ts';
@@ -72,7 +72,10 @@ export class LogNetwork {
     if (order === 'fifo') {
       const isLate = at > 0 && reordering !== undefined && !(prefersLoss && loss !== undefined);
       // The messages ahead of it were lost, or it has overtaken them.
-      const ahead = isLate || loss === undefined ? [] : channel.slice(0, at);
+      const envelopeOf = (one: EventData) => ({ ...one, from: sender, to });
+      const ahead = (isLate || loss === undefined ? [] : channel.slice(0, at)).filter(
+        (one) => !overtakesAll(this.#model, envelopeOf(sent), [envelopeOf(one.message)]),
+      );
       return [
         ...(isLate ? [{ kind: 'reorder', ...subject } as const] : []),
         ...ahead.map((one) => {
