@@ -13,7 +13,7 @@ import {
 } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { FaultlineError } from '../base/errors.ts';
-import { readTextFile } from './read-text-file.ts';
+import { readTextFile } from './load/read-text-file.ts';
 import type { Theme } from '../report/pictures/svg.ts';
 import { grouped, jsonText, shellWord, type Text } from '../report/text-layout.ts';
 import {

@@ -74,7 +74,7 @@ export class RoleRunner {
       if (type === 'xstate.raise' && delay !== undefined) this.timers.set(id, { event, delay });
       if (type !== 'xstate.emit' || !('to' in event)) return [];
       const { [tiesField]: _hidden, ...message } = event;
-      return [message as EventData];
+      return [message];
     });
   }
 }

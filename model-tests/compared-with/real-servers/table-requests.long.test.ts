@@ -142,7 +142,7 @@ function sqlFor(given: Statement): string {
       return `select * from t ${filter}`;
     case 'select':
       if (given.orderBy === undefined) return `select * from t ${filter}`;
-      return `select * from t ${filter} order by ${given.orderBy} ${given.descending === true ? 'desc' : ''}, id limit ${given.limit ?? 'all'}`;
+      return `select * from t ${filter} order by ${String(given.orderBy)} ${given.descending === true ? 'desc' : ''}, id limit ${given.limit ?? 'all'}`;
     case 'insert': {
       const fields = { id: given.row, ...given.fields };
       return `insert into t (${Object.keys(fields).join()}) values (${Object.values(fields).map(literal).join()}) on conflict do nothing`;

@@ -5,6 +5,8 @@ import {
   plainPalette,
   weak,
   defineProtocol,
+  LogFollower,
+  modelForLogs,
   role,
   send,
   type Faults,
@@ -15,7 +17,7 @@ import { redis } from 'faultline/specs/redis';
 import { table } from 'faultline/specs/table';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine } from 'xstate';
-import type { EventData, Role } from '#faultline/internal';
+import { isExplained, type EventData, type Role } from '#faultline/internal';
 import { withServerVersion } from '../../../src/traces/files/earlier-servers.ts';
 import { amongPrograms, verdictOfZones, verdictOn } from './every-interpreter.ts';
 import { restartOf, twoRequests, withClient } from './restarting-clients.ts';
@@ -262,4 +264,23 @@ it('assumes no expiry of a key, although a failover ends under any fairness', ()
     }),
   });
   expect(checkSync(protocol).verdict).toBe('violated');
+});
+
+it('explains a log in which a call overtakes another, although either could be lost', () => {
+  const protocol = defineProtocol({
+    id: 'logged',
+    roles: () => ({
+      server: table({ a: { n: 0 } }),
+      client: role(createMachine({ entry: sendAll(update(1), update(2)) })),
+    }),
+    network: { order: 'unordered', loss: { max: 1 } },
+  });
+  const follower = new LogFollower(modelForLogs(protocol), { unlogged: ['sent'] });
+  const takes = (call: number) =>
+    follower.take({
+      kind: 'received',
+      process: 'server',
+      message: { ...update(call), from: 'client' },
+    });
+  expect([2, 1].map(takes).map(isExplained)).toEqual([true, true]);
 });

@@ -147,7 +147,7 @@ describe('A failover of Redis', () => {
       properties: ({ leadsTo }) => ({
         ends: leadsTo('ends', {
           whenever: () => true,
-          eventually: (view) => view.process('one').hasTag('done' as never),
+          eventually: (view) => view.process('one').hasTag('done'),
         }),
       }),
     });

@@ -45,8 +45,16 @@ function scripted(session: number, lines: readonly Line[]) {
         enqueue.assign({ lines: context.lines.slice(count) });
       }),
       hear: assign(({ context: { lines, heard }, event }) => ({
-        lines: String(lines[0]).split('|').includes(event.type) ? lines.slice(1) : lines,
-        heard: [...heard, [event.type, event.data ?? event.path?.name].filter(Boolean).join(' ')],
+        lines:
+          typeof lines[0] === 'string' && lines[0].split('|').includes(event.type)
+            ? lines.slice(1)
+            : lines,
+        heard: [
+          ...heard,
+          [event.type, event.data ?? (event.path as { name: string } | undefined)?.name]
+            .filter(Boolean)
+            .join(' '),
+        ],
       })),
     },
   }).createMachine({

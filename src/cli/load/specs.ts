@@ -20,7 +20,7 @@ import {
 import { declaresTypes } from '../../check/machine/declared-types.ts';
 import { protocolWithTypes } from '../../check/machine/protocol-of-machine.ts';
 import type { LoadedPart } from './partial-load.ts';
-import { readTextFile } from '../read-text-file.ts';
+import { readTextFile } from './read-text-file.ts';
 import { writeOut } from '../terminal.ts';
 
 /** Whether it is the name of a bundled spec, or the path of a file with the name of an export. */

@@ -2,7 +2,7 @@ import { extname, resolve } from 'node:path';
 import { FaultlineError } from '../../base/errors.ts';
 import type { MachineEvent, MachineNotes } from '../../protocol/machine.ts';
 import { parseLenientJson } from '../../report/decode-text.ts';
-import { readTextFile } from '../read-text-file.ts';
+import { readTextFile } from '../load/read-text-file.ts';
 
 const example = '[{ "type": "rename", "name": "Ada" }]';
 

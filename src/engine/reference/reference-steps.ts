@@ -37,7 +37,7 @@ import {
   type ReferenceState,
 } from './reference-state.ts';
 import { firesNext, mayTimeOut, timersAfter } from './reference-timers.ts';
-import { TimerNames } from './reference-records.ts';
+import type { TimerNames } from './reference-records.ts';
 import { isSpared, spendBudget, withWorkSpent } from './reference-budgets.ts';
 import {
   canArriveNext,
