@@ -15,8 +15,8 @@ export function withAids<Options extends AsyncCheckOptions>(
 }
 
 /**
- * The functions that the breadth-first searches need from other parts: symmetry, the climb, and the
- * check of single machines.
+ * The functions that the breadth-first searches need from other folders: symmetry reduction, the
+ * search that looks for growing numbers (the climb), and the check of single machines.
  */
 export const aids: SearchAids = {
   reduceBySymmetry: symmetryReduction,

@@ -90,7 +90,10 @@ export function auditKnownSteps(
   };
 }
 
-/** A result that doesn't pass if its property depends on a name that can never exist. */
+/**
+ * Makes a property's result `unknown` if the property depends on a name that can never exist, such
+ * as a misspelled one. A result with a counterexample or witness stays as it is.
+ */
 export function unlessImpossible<
   Result extends Pick<PropertyResult, 'name' | 'verdict' | 'trace' | 'scope'>,
 >(result: Result, doubts: readonly Doubt[]): Result {
@@ -106,7 +109,10 @@ export function unlessImpossible<
   } as never;
 }
 
-/** Whether a doubt keeps a verdict from passing. */
+/**
+ * Whether a warning (a doubt) is about a name that can never exist. Such a doubt keeps a property
+ * from passing.
+ */
 export function isImpossibleName({ kind }: Doubt): boolean {
   return kind === 'impossible name';
 }

@@ -36,7 +36,8 @@ export async function checkTogether(
 /** The search of {@link checkTogether}. */
 export async function searchTogether(model: Model, options: ClusterOptions): Promise<CheckOutcome> {
   const probed = withProbedHorizon(withBudgets(model, options.budgets));
-  // Another process of the cluster may be the only one to meet a step beyond a budget.
+  // Note every budget as exceeded. This process can't tell whether a budget has cut off a step,
+  // because only another process of the cluster may meet that step.
   for (const budget of listBudgets(probed.budgets)) noteExceeded(probed.budgets!, budget);
   const run = new ClusterRun(probed, withAids(options));
   await run.run();
@@ -45,8 +46,9 @@ export async function searchTogether(model: Model, options: ClusterOptions): Pro
   if (horizon === undefined || outcome.ending === 'interrupted') return outcome;
   const isDeclared = model.time.horizon !== undefined;
   if (isDeclared && undismissedViolationsIn(ledgerOf(outcome)).length === 0) return outcome;
-  // The verdict depends on the time beyond the horizon, so further searches must cover it. Each
-  // process of the cluster runs these by itself, so that all reach the same verdict.
+  // The verdict depends on the time after the search's time limit (the horizon), so further
+  // searches must cover that time. Each process of the cluster runs these searches by itself, so
+  // that all reach the same verdict.
   return runSchedule(
     model,
     { ...options, onProgress: undefined, pause: undefined },

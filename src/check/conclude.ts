@@ -75,8 +75,8 @@ export function conclude(
 }
 
 /**
- * The verdict of a check. If only bounds that the user hasn't declared keep it from passing, it is
- * `unknown`, and offers these bounds.
+ * The verdict of a check. If the check would pass within bounds that the user hasn't declared, the
+ * verdict is `unknown`, and `offer` tells the user how to declare these bounds.
  */
 function verdictAndOffer(
   outcome: CheckOutcome,
@@ -86,8 +86,8 @@ function verdictAndOffer(
   const properties = outcome.properties.map(withScopeAccepted);
   const verdict = verdictOf({ ...outcome, properties }, options);
   if (outcome.machine !== undefined || verdict === 'violated') return { verdict };
-  // The states that a check has left unvisited could still show an error in a chart, or that the
-  // search has merged states that differ.
+  // A check that was cut short can't pass. Its unvisited states could still show an error in a
+  // chart, or show that the search has wrongly merged different states.
   if (isCutShort(outcome.ending)) return { verdict: 'unknown' };
   // A witness decides its property, but says nothing about errors in the runs that a bound has cut
   // off.
@@ -106,8 +106,9 @@ function verdictAndOffer(
 }
 
 /**
- * The runs in which the charts have no error. Without a horizon or a bound, a model with clocks was
- * searched by aging.
+ * The runs that the search has covered, and in which it has therefore found no error in a chart. If
+ * the search has merged old timestamps (aging) in place of stopping at a time limit, the scope also
+ * says from which age on it has only tested samples.
  */
 function scopeOfCharts(outcome: CheckOutcome): Scope {
   const { aging, bound, model } = outcome;
@@ -117,7 +118,8 @@ function scopeOfCharts(outcome: CheckOutcome): Scope {
 }
 
 /**
- * The result of a property, if the user accepted the bounds within which it has no counterexample.
+ * The result that a property would have if the user accepted the bounds that Faultline has chosen:
+ * `holds in bounds` in place of `unknown`, if no counterexample lies within these bounds.
  */
 function withScopeAccepted(result: PropertyResult): PropertyResult {
   const isCovered = result.verdict === 'unknown' && result.scope !== undefined;
@@ -266,7 +268,8 @@ function asTested(result: PropertyResult, outcome: CheckOutcome): PropertyResult
 }
 
 /**
- * Whether the check of a single machine has ended early, or has only tried examples of some values.
+ * Whether the check of a single machine has stopped at `statesMax`, or has only tried examples of
+ * some values, such as generated payloads.
  */
 function isSampled({ model, ending }: CheckOutcome): boolean {
   const { assumed, guessedTypes } = model.protocol.machine!;

@@ -66,9 +66,9 @@ export function declaredScope(
 }
 
 /**
- * Whether every limit of a scope is one that the user has declared. A shorter tick than the
- * declared one doesn't count: a trap may exist with the declared tick, and not with the shorter
- * one.
+ * Whether every limit of a scope is one that the user has declared. A tick that is shorter than the
+ * declared one doesn't count as declared: a goal may become unreachable with the declared tick, and
+ * stay reachable with the shorter one.
  */
 export function isDeclared(scope: Scope, declared: Scope): boolean {
   const { grid } = scope;
@@ -78,7 +78,10 @@ export function isDeclared(scope: Scope, declared: Scope): boolean {
   return includes(scope, declared);
 }
 
-/** Whether one scope has all the runs of another, if samples of long waits count as all of them. */
+/**
+ * Whether the scope `outer` contains all runs of the scope `inner`. A scope that has only tested
+ * samples of very long waits counts as containing all such waits.
+ */
 export function includes(outer: Scope, inner: Scope): boolean {
   const limits = ['events', 'depth', 'copies', 'faults'] as const;
   if (limits.some((limit) => (outer[limit] ?? Infinity) < (inner[limit] ?? Infinity))) return false;

@@ -39,13 +39,16 @@ export type Doubt =
   | { readonly kind: 'uncompared'; readonly made: number; readonly needed: number }
   | { readonly kind: 'unseen variables'; readonly names: readonly string[] }
   | { readonly kind: 'unsteady file'; readonly file: string }
-  // The next kinds of doubts say that the horizon or the ticks hide some behaviors. `what` names a
-  // timer or a value.
+  // The next kinds of doubts say that the search may have missed behaviors after its time limit
+  // (the horizon) or between two ticks. `what` names a timer or a value.
   | {
       readonly kind: 'endless wait';
       readonly what: string;
       readonly ticks: number;
-      /** The horizon to suggest: it is long enough for the delay to end. */
+      /**
+       * The time limit (horizon) to suggest to the user. It is long enough for the delay named by
+       * `what` to end.
+       */
       readonly horizon: number;
     }
   | { readonly kind: 'real date'; readonly what: string }
@@ -110,8 +113,8 @@ export function doubtsAbout(result: CheckResult): readonly Doubt[] {
 }
 
 /**
- * The doubts that belong beside a counterexample. Unlike {@link doubtsAbout}, this never needs the
- * coverage.
+ * The warnings (doubts) to show beside a counterexample. Unlike {@link doubtsAbout}, this function
+ * never reads the result's coverage, which is slow to compute.
  */
 export function doubtsAboutViolation(result: CheckResult): readonly Doubt[] {
   const { audited = [] } = result;
@@ -250,7 +253,10 @@ function uncaughtMutation({ properties, model }: CheckResult): readonly Doubt[] 
     .map(({ name }) => ({ kind: 'uncaught mutation', property: name }));
 }
 
-/** The doubts about what happens beyond the horizon or between two ticks. */
+/**
+ * The warnings (doubts) about what may happen after the search's time limit (the horizon) or
+ * between two ticks.
+ */
 export function ofTime({
   model,
   waits,
@@ -263,12 +269,13 @@ export function ofTime({
   const { longest, between, realDate } = waits ?? {};
   const ofDate: Doubt[] =
     realDate === undefined ? [] : [{ kind: 'real date', what: realDate.what }];
-  // After a violation, only the doubt about a real date matters: mixing that date with the model's
-  // clock may be the cause.
+  // After a violation, the only warning that matters is that a state holds a date from the
+  // computer's real clock. Mixing that date with the model's clock may have caused the violation.
   if (verdict === 'violated') return ofDate;
   const doubts = [...ofDate];
-  // Warn if the longest delay outlasts the horizon. If aging was tried, the schedule adds that
-  // doubt itself, from the delays that all its searches have met.
+  // Warn if the model's longest delay doesn't end within the time limit (the horizon). If the
+  // search for all time (aging) was tried, the schedule adds this warning itself, from the delays
+  // that all its searches have met.
   if (aging === undefined && longest !== undefined && longest.ticks >= horizon)
     doubts.unshift(endlessWait(model, longest));
   if (between !== undefined && verdict !== 'holds')

@@ -99,8 +99,9 @@ export function explainCheck(result: CheckResult, shown: Shown): ExplainedCheck 
   // Unexercised observations and premises are left out here, because the verdict already names
   // them.
   const inCharts = unexercised.filter(({ kind }) => kind !== 'observation' && kind !== 'premise');
-  // Searches with other parameters are skipped after an interrupt, even if the check has explored
-  // all states within a budget: there is no time for them.
+  // Decide whether to run short searches with other parameters, to see if they exercise the
+  // unexercised parts. An interrupt leaves no time for these searches, even if the check has
+  // explored all states within a budget.
   const isCompared =
     shown.coverage === 'unexplained' && result.isExplored && result.ending !== 'interrupted';
   return {
@@ -147,7 +148,8 @@ function withoutCoverage(result: CheckResult): Omit<CheckResult, 'coverage'> {
 
 function unexercisedParts(result: CheckResult, { items }: SpecCoverage): readonly CoverageItem[] {
   const { properties, model } = result;
-  // A part isn't listed as unexercised if a trace that goes beyond the check's bound exercises it.
+  // A counterexample or witness may be longer than the check's bound. The parts of the charts that
+  // such a trace uses aren't listed as unexercised.
   const beyond = (hasLongerRuns(result) ? properties : [])
     .flatMap(({ trace, cutOff }) => trace ?? cutOff?.trace ?? [])
     .map(partsOnTrace);

@@ -1,8 +1,8 @@
 /**
  * Decides the verdict on each property. Searches never set a verdict: they append entries to the
- * ledger, such as a counterexample or a scope without one, and {@link judge} derives the verdict
- * from all entries. A property passes only with a proof, or within the bounds that the user has
- * declared. See ADR 37 and 43.
+ * ledger, such as a counterexample or a set of runs (a scope) that has none, and {@link judge}
+ * derives the verdict from all entries. A property passes only with a proof, or within the bounds
+ * that the user has declared. See ADR 37 and 43.
  */
 import type { Trace } from '../engine/verdict/trace.ts';
 import { expectedOf, type PropertyResult, type Scope } from '../engine/verdict/verdict.ts';
@@ -34,8 +34,8 @@ interface Judgment {
  *    in bounds.
  * 3. A suspicion, or a search that was stopped early, leaves the property unknown.
  * 4. It holds in bounds if a search has found no counterexample within the user's bounds.
- * 5. Otherwise it is unknown. If a search has found none within other bounds, that is the entry,
- *    and the check offers them.
+ * 5. Otherwise it is unknown. If a search has found no counterexample within other bounds, its
+ *    entry is returned, and the check offers these bounds to the user.
  *
  * @param isGoal - Whether a run that was found is a witness, and not a counterexample.
  */
@@ -118,10 +118,10 @@ export function undismissedViolationsIn(ledger: Ledger): readonly Suspicion[] {
 }
 
 /**
- * Whether a violation that was found in whole ticks remains one in real time. Aging only tests
- * samples of the times far in the past, and a timeout between two samples might end the violation.
- * So a violation that rests on samples is only certain if all durations of the code are known, and
- * fit the tick.
+ * Whether a violation that was found in whole ticks is still a violation in real time. The search
+ * for all time (aging) only tests samples of very long waits, and a timeout between two samples
+ * might end the violation. So a violation that rests on samples is only certain if all durations in
+ * the code are known, and fit the tick.
  */
 function isCertain(ledger: Ledger, { violation, within: { grid } }: Suspicion): boolean {
   if (violation === undefined || grid === undefined || violation.isCutOff === true) return false;
@@ -132,9 +132,10 @@ function isCertain(ledger: Ledger, { violation, within: { grid } }: Suspicion): 
 }
 
 /**
- * Whether whole ticks see every answer of some comparisons: each changes its answer at a tick or 1
- * ms later, as `age > 1000` does, and no answer holds only between two ticks, as
- * `age > 1000 && age < 2000` does.
+ * Whether a search in whole ticks sees every result of the code's comparisons of times. Each
+ * comparison must change its result at a tick or 1 ms later, as `age > 1000` does with ticks of
+ * 1000 ms. And no result may hold only between two ticks, as that of `age > 1000 && age < 2000`
+ * does.
  */
 function fitsTick(changesMs: readonly number[], tickMs: number): boolean {
   return changesMs.every(
@@ -144,7 +145,7 @@ function fitsTick(changesMs: readonly number[], tickMs: number): boolean {
 
 /**
  * The proofs that a counterexample or a witness refutes. Each shows a defect in the search that
- * gave it, so the other scopes of that search are ignored, too.
+ * gave the proof, so that search's other claims to have found no run are ignored, too.
  */
 export function wrongProofsIn(ledger: Ledger): readonly NoRun[] {
   const refuted = ofKind(ledger, 'run').flatMap(({ property, trace }) => (trace ? property : []));
@@ -203,10 +204,10 @@ function claimsOn(ledger: Ledger, property: string): Ledger {
 }
 
 /**
- * The suspicions about one property that no search has dismissed. A search dismisses a suspicion if
- * it covers the same scope and finds no counterexample. Aging only tests samples of the times far
- * in the past, and may have missed a run, so it only dismisses a suspicion that also rests on such
- * samples.
+ * The unconfirmed signs of a violation (suspicions) of one property that no search has dismissed. A
+ * search dismisses a suspicion if it covers the same runs and finds no counterexample. The search
+ * for all time (aging) only tests samples of very long waits and may miss a run, so it only
+ * dismisses a suspicion that also rests on such samples.
  */
 function undismissed(own: Ledger): readonly Suspicion[] {
   const isSampled = ({ grid }: Scope) => grid?.sampledAfterMs !== undefined;
@@ -218,7 +219,9 @@ function undismissed(own: Ledger): readonly Suspicion[] {
 }
 
 /**
- * Says which threshold a violation may lie behind, unless the climb has raised a counter that high.
+ * A note that the property may only be decided once a counter reaches a high threshold. Undefined
+ * if no such threshold is known, or if the random runs that raise numbers (the climb) have got that
+ * high.
  */
 function ceilingNote(ledger: Ledger, property: string): ResultNotes | undefined {
   const { behind } = factsIn(ledger, 'ceiling').find((one) => one.property === property) ?? {};
@@ -244,8 +247,8 @@ function best<Item>(
 }
 
 /**
- * A trace with more ticks than this is harder to read than a trace of zones, which lets many ticks
- * pass in one step.
+ * A trace with more ticks than this is harder to read than a trace from the zone search, in which
+ * one step can skip many ticks.
  */
 const ticksMax = 50;
 
@@ -263,18 +266,18 @@ function rankOfRun({ trace, isShortest }: FoundRun): readonly number[] {
 }
 
 /**
- * Ranks the scopes without a counterexample, to choose the one to report. In this order, the best
- * scope is declared, has the tick nearest to the declared one, has budgets that Faultline has
- * chosen, cuts off no run before a liveness goal, has the fewest limits, doesn't rest on aging's
- * samples, and covers the most.
+ * Ranks the sets of runs (scopes) in which a property has no counterexample, to choose the one to
+ * report. In order of importance, the best scope was declared by the user, has the tick nearest to
+ * the declared one, is limited by budgets rather than by a bound on runs, cuts off no run before a
+ * liveness goal, has the fewest limits, doesn't rest on samples of long waits, and covers the most.
  */
 function rankOfScope({ within, notes }: NoRun, declared: Scope) {
   const { grid, ...limits } = within;
   return [
     Number(!isDeclared(within, declared)),
     (declared.grid?.tickMs ?? 0) - (grid?.tickMs ?? declared.grid?.tickMs ?? 0),
-    // Budgets limit only the stimuli and timers that drive the growth, while a bound on runs limits
-    // them all.
+    // Prefer a scope with budgets that Faultline has chosen. Budgets limit only the stimuli and
+    // timers that make the model grow, while a bound on runs limits all stimuli and timers.
     Number(includes({ ...(within.budgets && { budgets: within.budgets }) }, declared)),
     Number(notes?.cutOff !== undefined),
     Object.keys(limits).length,

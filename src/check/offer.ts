@@ -79,7 +79,8 @@ export function boundOfferOf(
 }
 
 /**
- * The runs that lie in two scopes. Of two ticks, it has the shorter one, which a property may need.
+ * The runs that lie in both scopes. If the scopes have different ticks, the result has the shorter
+ * tick, because a property may only hold with that one.
  */
 export function intersectScopes(one: Scope, other: Scope): Scope {
   const budgets = [...listBudgets(one.budgets), ...listBudgets(other.budgets)];
@@ -136,12 +137,13 @@ function withRoomFor(scope: Scope, { model, steps }: Trace): Scope {
 
 function canBeDeclared(model: Model, { grid, depth, constraint }: Scope, declared: Scope): boolean {
   if (constraint && !declared.constraint) return false;
-  // With `depthMax`, liveness needs a whole behavior within the bound, which a model that keeps
-  // growing may not have.
+  // Don't offer `depthMax` if the model has a liveness property. Judging liveness needs a complete
+  // behavior, such as a cycle, within that depth, and a model that keeps growing may have none.
   const hasLiveness = Object.values(model.properties).some(isLiveness);
   if (depth !== undefined && declared.depth === undefined && hasLiveness) return false;
   if (grid === undefined) return true;
-  // A budget for drift counts errors of one tick, so it would allow less with a shorter tick.
+  // Don't offer another tick if clock drift has a budget. That budget counts errors of one tick
+  // each, so with a shorter tick it would allow less drift.
   const countsDrift = model.faults.drift !== undefined && isCounted(model, 'drift');
   if (grid.tickMs !== declared.grid?.tickMs && countsDrift) return false;
   return (grid.untilMs ?? 0) <= horizonMax * grid.tickMs;
@@ -189,7 +191,8 @@ function timeDeclarations(model: Model, { grid }: Scope, declared: Scope): reado
       value === undefined ? [] : [[name, value] as const],
     ),
   };
-  // Up to a horizon, no wait is sampled.
+  // A scope with a time limit (a horizon) has tried every wait up to that limit, so it needs no
+  // `sampledAfterMs`.
   const isSampled = sampledAfterMs !== undefined && horizon === undefined;
   const isNew = isSampled && sampledAfterMs < (declared.grid?.sampledAfterMs ?? Infinity);
   return isNew ? [ofTicks, oneField('sampledAfterMs', sampledAfterMs)] : [ofTicks];

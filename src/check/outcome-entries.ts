@@ -27,8 +27,8 @@ export function ledgerOf(outcome: CheckOutcome): Ledger {
 }
 
 /**
- * The user's bounds for a search that ran alone. Such a search chooses no bound, so they are those
- * that it has met.
+ * The ledger entry with the user's bounds, for a search that ran alone. Such a search chooses no
+ * bounds itself, so every bound that has limited it is the user's.
  */
 export function declarationOf(outcome: CheckOutcome): LedgerEntry {
   const { model } = outcome;
@@ -99,8 +99,9 @@ export function scopeOfSearch(outcome: CheckOutcome): Scope {
 }
 
 /**
- * Turns a violation that the user's horizon has cut off into a suspicion. A deadlock or a cycle at
- * the horizon may end at a later time, if some code still reads the clock there.
+ * Turns a violation at the user's time limit (the horizon) into a suspicion, which another search
+ * may dismiss. Time stops at the horizon, so a deadlock or a cycle there might end at a later time,
+ * if some code still reads the clock.
  */
 export function atHorizon(entry: LedgerEntry, model: Model): LedgerEntry {
   if (entry.kind !== 'run' || entry.trace === undefined) return entry;
@@ -120,8 +121,8 @@ export function atHorizon(entry: LedgerEntry, model: Model): LedgerEntry {
 }
 
 /**
- * The user's constraint and the budgets. A search with other ticks has the same, so it can dismiss
- * a suspicion within them.
+ * The scope that is limited only by the user's constraint and the budgets. A search with another
+ * tick has the same limits, so it can dismiss a suspected violation in this scope.
  */
 function boundsOfModel({ protocol, budgets }: Model): Scope {
   return { ...(protocol.constraint && { constraint: true }), ...(budgets && { budgets }) };
@@ -147,9 +148,9 @@ export function onGrid(entry: LedgerEntry, model: Model): LedgerEntry {
     const needsLaterTimes = hasClocks(model) && trace!.cycle === undefined;
     const needsAllMoments = reliance === 'all moments';
     const violation = { trace, isShortest, needsAllMoments, needsLaterTimes };
-    // A violation in a model with clocks but no horizon comes from aging or from the climb. Neither
-    // tries every later time to see whether the violation ends, only some samples. The suspicion's
-    // scope says so.
+    // In a model with clocks but no time limit, a violation comes from aging, which merges old
+    // timestamps, or from the random runs of the climb. Both try only samples of later times to see
+    // whether the violation ends. `sampledAfterMs` records that in the scope.
     const isSampled = hasClocks(model) && model.time.horizon === undefined;
     const grid = { ...(isSampled && { sampledAfterMs: 0 }), ...within.grid };
     return { ...suspicion, within: { ...within, grid }, violation };

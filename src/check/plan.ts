@@ -99,23 +99,24 @@ function* decide(
   try {
     searched = yield* watchingVariables(model, abilities, search);
   } catch (error) {
-    // If a history is too hard for a `linearizable` monitor, the search is repeated and skips such
-    // histories. Not with a checkpoint, though: a later check that resumes from it would trust the
-    // histories that were skipped.
+    // If a history is too hard for a `linearizable` monitor, repeat the search and skip such
+    // histories. Don't do so with a checkpoint: a later check that resumes from it would take the
+    // skipped histories for checked.
     if (options.checkpoint !== undefined || abilities.isShared === true) throw error;
     return yield* decide(skippingHardHistories(model, error), options, abilities);
   }
   const { outcome, variables } = searched;
-  // If memory has run out, the result gets no coverage. It would keep the whole search in memory to
-  // compute that, and leave none for the next check.
+  // If memory has run out, leave the coverage out of the result. To compute coverage later, the
+  // result would have to keep all states, leaving no memory for the next check.
   const isFull =
     outcome.ending === 'bytesMax' && (options.bytesMax ?? options.isShortOfMemory) === undefined;
   const kept = isFull ? { ...outcome, measureCoverage: unknownCoverage } : outcome;
   const result = conclude(kept, auditOutcome(outcome, options, variables), options);
   if (needsRightClock(result) && (variables !== undefined || mayReadClock(outcome))) {
     const again = yield* searchForSavedClock(model, { ...options, isShortOfMemory }, abilities);
-    // The second search, which watches for calls of the real clock, was interrupted. The steps that
-    // it hasn't reached may still make such a call, so the first result can't stand.
+    // `again` is a second search, which watches for calls of the computer's real clock. If it was
+    // interrupted, a step that it hasn't reached may still make such a call, so the first search's
+    // result can't be trusted.
     if (again?.ending === 'interrupted')
       return conclude(again, auditOutcome(again, options), options);
   }

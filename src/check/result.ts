@@ -57,7 +57,8 @@ export interface CheckResult extends Omit<SearchResult, 'isBounded'> {
    */
   readonly hasGivenUp?: true;
   /**
-   * What has kept the zone search from a proof, if the user can remove it by changing the spec.
+   * What in the spec has kept the zone search, which stores ranges of times and counters, from
+   * giving a proof. Only present if the user can change it.
    * @internal
    */
   readonly hindrance?: Hindrance;

@@ -65,7 +65,8 @@ export async function walkInBatches(
   abilities: Variables,
   pool?: JobPool<WalkOptions>,
 ): Promise<WalkResult> {
-  // Workers don't walk a single machine, so batches would gain nothing.
+  // Take all walks in one batch if they are few, or if the model is a single machine. Workers can't
+  // run a single machine, so batches would gain nothing.
   if ((options.walks ?? firstBatchWalks) <= firstBatchWalks || model.protocol.machine !== undefined)
     return runWalks(model, options, abilities);
   const actions = new Set<string>();
@@ -187,8 +188,8 @@ function hasNews({ properties, ending }: WalkSummary, total: WalkResult): boolea
 }
 
 /**
- * The result if an interrupt came before a batch with a finding could be repeated for its traces.
- * The properties that the batch may have violated become `unknown`.
+ * The result after an interrupt, if a batch has found something but wasn't yet run again to get its
+ * traces. The properties that the batch may have violated become `unknown`.
  */
 function withLostNews(total: WalkResult, batch: WalkSummary): WalkResult {
   const isLost = (known: WalkedProperty, index: number) =>

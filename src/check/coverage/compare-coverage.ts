@@ -133,8 +133,8 @@ function visitedBy(
  */
 function rankOf({ kind, checked, ...visited }: CoverageRow): number {
   const count = coverageSources.filter((source) => visited[source]).length;
-  // A state or transition that not even the check reaches is no gap in the tests, so its row comes
-  // last.
+  // A state or transition that the check hasn't reached either is probably unreachable. The tests
+  // aren't to blame for missing it, so its row comes last.
   const place = count === 0 && !checked ? coverageSources.length + 1 : count;
   return 2 * place + (kind === 'transition' ? 0 : 1);
 }

@@ -52,8 +52,8 @@ export interface ObsoleteCondition {
 /** At most this many alternative conditions are suggested for one type of message. */
 const conditionsMax = 3;
 /**
- * A condition for `obsolete` is only suggested if it adds more than this fraction of the cases in
- * which a message has no effect to the cases that earlier conditions cover.
+ * A further condition for `obsolete` is only suggested if it is worth adding: of all cases in which
+ * a message has no effect, it must newly cover more than this fraction.
  */
 const gainMin = 0.03;
 /**
@@ -113,9 +113,10 @@ type Relation = (field: string, key: string) => boolean;
 
 /**
  * Decides which fields of messages are worth comparing with which keys of the receiver's context. A
- * pair qualifies if the key's name ends with the field's name, or if some type of message only ever
- * changes the key, or the length of its list, to the field's value. Other small numbers are often
- * ordered by coincidence.
+ * pair qualifies if the key's name ends with the field's name, as `currentTerm` does with `term`.
+ * It also qualifies if, whenever some type of message changes the key (or its list's length), the
+ * new value is that of the field. In other pairs, one small number is often below the other by
+ * coincidence.
  *
  * @param byType - The arrivals of each type of message.
  */

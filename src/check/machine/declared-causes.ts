@@ -46,7 +46,8 @@ export function declaredCauseOf(
   if (type === undefined || examples.length === 0) return undefined;
   const retake: Retake = (other) => {
     try {
-      // With `isLive`, the machine gets this very object instead of a copy.
+      // With `isLive`, the machine gets the object `other` itself and not a copy, so that its reads
+      // of the event can be observed.
       return stepper.once(state, { ...trigger, event: other as MachineEvent, isLive: true }).taken;
     } catch (thrown) {
       if (!(thrown instanceof FaultlineError)) throw thrown;
@@ -104,9 +105,10 @@ function watched(
 }
 
 /**
- * Whether the code uses a listed value and has no case for it: an undeclared value in its place is
- * used, too, and causes the same error. A value that only selects a branch, as in
- * `format === 'json'`, is compared and not used.
+ * Whether the code fails because it has no case for a value that the event's type lists, such as
+ * `'invoice'`. To find out, the step is repeated with an undeclared value, which the code must use,
+ * too, and fail on with the same error. Merely comparing the value, as in `format === 'json'`,
+ * doesn't count as using it.
  */
 function isUnhandled(event: object, path: Path, message: string, retake: Retake): boolean {
   const value = partAt(event, path) as string | number | boolean | null | undefined;

@@ -4,8 +4,8 @@ import type { MachineTypes } from '../../protocol/machine.ts';
 
 /**
  * Whether a machine in a user's file, or a machine among its `actors`, was given `types`. Only then
- * is the TypeScript compiler worth its seconds. `watched-xstate.ts` marks the machines of a `setup`
- * with `types` by `schemas`.
+ * is it worth running the TypeScript compiler, which takes seconds. If the `types` were given to
+ * `setup`, `watched-xstate.ts` marks the machine with a field `schemas`.
  */
 export function declaresTypes(chart: AnyStateMachine): boolean {
   const children = Object.values<unknown>(chart.implementations.actors).filter(isMachine);

@@ -132,8 +132,8 @@ export function describeActors(
 type Declared = Partial<Record<'type' | 'src' | 'id' | 'systemId', unknown>>;
 
 /**
- * All actions of a machine and its `context` function. Each comes with its own name or that of its
- * state, which serves to name an anonymous actor.
+ * All actions of a machine, and its `context` function. Each comes with its own name or its state's
+ * name, after which an anonymous actor that it spawns is named.
  */
 function actionsIn(
   machine: AnyStateMachine,
@@ -167,7 +167,8 @@ function spawnedIn(code: object, findLogic: FindLogic) {
     const isCalled = logic.type === 'CallExpression';
     const variable = dottedName(isCalled ? logic.callee : logic);
     const source = variable === undefined ? undefined : findLogic(code, variable, isCalled);
-    // Only actor logic counts, because Node also has a function `spawn`, which starts a program.
+    // A call of `spawn` only counts if its argument is XState actor logic, because Node also has a
+    // function `spawn`, which starts a program.
     const isLogic = typeof source === 'object' && source !== null && 'transition' in source;
     // The bundler names a default export after its file: `cabin_default`.
     const name = variable

@@ -88,7 +88,8 @@ export function exploredStates(
   const visited: number[] = [];
   const questions = new FirstValueQuestions();
   const restored = restore ? new RestoredStates() : undefined;
-  // An error stops the machine, so a state that leads to one is neither stuck nor never left.
+  // An error stops the machine. So a state in which a step throws an error is reported neither as
+  // stuck nor as never left.
   const failing = new Set(process.errors.map(({ state }) => state.key));
   const numberIn = (slots: Int32Array) => stateSlots.pair(0, slots[0]!).local;
   const leavesIn = memoize((places: ChartPlaces) =>

@@ -98,9 +98,9 @@ export function pathEvent(stepped: SteppedMachine, action: Action): PathEvent {
     case 'timeout':
       return { text, isAssumed: false };
     case 'answer': {
-      // A callback actor may send the machine an event that the application can send, too. Its
-      // payload is then the generated one, so the event's type also tells whether this step depends
-      // on generated data.
+      // A callback actor may send the machine an event that the application can send, too. The
+      // actor's event then has the payload that the check has generated for that type. So look at
+      // the event's type to tell whether this step depends on generated data.
       const { type = '' } = (action.outcome === 'sends' ? action.value : {}) as { type?: string };
       const { outcome, value } = action;
       // If an actor finishes without a value, that result only counts as generated if `undefined`

@@ -180,7 +180,10 @@ function staysAtStart({ start, firstOf, runsMachines, inAllStates }: ExploredSta
   );
 }
 
-/** Adds what the steps of a machine assume. */
+/**
+ * Adds to a machine and its compiled system what the check has assumed for its steps, such as
+ * generated payloads.
+ */
 export function withAssumptions(machine: SingleMachine, system: System): SteppedMachine {
   const { events = [] } = machine.assumed;
   const assumedTypes = new Set([

@@ -33,8 +33,8 @@ export class MachinePolicy implements ProcessPolicy, TrialNotes {
   readonly madeUpIds = new Set<string>();
   /**
    * Collects the classes whose instances have no visible fields. The check can't tell such
-   * instances apart, so it reports the class in the same list as `Date.now()` and the other inputs
-   * that it has held constant.
+   * instances apart, so it reports these classes together with the inputs that it has held
+   * constant, such as `Date.now()`.
    */
   readonly classes = this.fixedSources;
   readonly guardResult = guardResultOf;
@@ -86,7 +86,10 @@ export class MachinePolicy implements ProcessPolicy, TrialNotes {
     this.writers.add(type);
   }
 
-  /** A mistake in the chart, which has a code `FL2xx`, becomes a finding. */
+  /**
+   * Lets the search go on after a mistake in the chart (an error with a code `FL2xx`), so that the
+   * mistake is reported as a finding.
+   */
   onError(error: FaultlineError): void {
     if (!error.code.startsWith('FL2')) throw error;
   }
@@ -116,8 +119,8 @@ export class MachinePolicy implements ProcessPolicy, TrialNotes {
 }
 
 /**
- * The event types that a child machine handles. If the user declares events that only a wildcard
- * matches, they replace the types that the check would make up for that wildcard.
+ * The types of the events that the check sends to a child machine. For a wildcard transition, the
+ * check makes up event types, unless the user has declared events that only a wildcard matches.
  */
 function typesForChild(
   machine: AnyStateMachine,

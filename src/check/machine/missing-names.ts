@@ -75,9 +75,9 @@ function isLogic(value: unknown): value is AnyActorLogic {
 
 const replacements = {
   actions: () => () => undefined,
-  // The stub for a missing guard. It has no parameters, so a check takes the guard's result from an
-  // extra field of the event and doesn't call the stub: see `guardResultOf`. A timer's event has no
-  // such field, so then the stub throws.
+  // The stub for a missing guard. A check doesn't call a guard without parameters, such as this
+  // stub, but reads its result from an extra field of the event: see `guardResultOf`. A timer's
+  // event has no such field, so for a timer the stub is called, and throws.
   guards: (name) => () => {
     throw new Error(`Guard '${name}' is not implemented.`);
   },

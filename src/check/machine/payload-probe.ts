@@ -242,8 +242,9 @@ function probe(
     missesValue,
   });
   if (payloads.size === 0 && !inputPayload.isUsed) return { examples, ...resultOfRun(explored) };
-  // Run once more with the generated examples. A concrete value, such as an id, can lead the
-  // machine to data that the proxy for the unknown payload didn't.
+  // Repeat the trial run with the generated examples in place of the proxies for unknown payloads.
+  // A concrete value, such as an id, can make the machine read data that it didn't read with a
+  // proxy.
   const known = {
     events: [...events, ...examples.events],
     actors: { ...examples.actors, ...actors },

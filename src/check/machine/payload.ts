@@ -49,8 +49,8 @@ export const keysRead: Payload[] = [];
 export const spreadNow: Payload[] = [];
 
 /**
- * The unknown values that were first treated as strings and then turned out to be lists. No guard
- * has seen them as lists, so the trial run is repeated.
+ * The unknown payloads that were first treated as strings and then turned out to be lists. No guard
+ * has seen them as lists, so the run that finds out what payloads the machine expects is repeated.
  */
 export const lateLists = new Set<Payload>();
 
@@ -401,7 +401,8 @@ export class Payload {
     const results = new Set([...known].map(resultIn));
     const changing = found.filter(({ did }) => !results.has(resultIn(did)));
     // If the guard's result changes when this payload is set to another unknown payload, the guard
-    // compares the two. That is noted even if another candidate is chosen below.
+    // compares the two payloads. Record that comparison, even if a different candidate value is
+    // chosen below.
     for (const { value } of changing) if (payloadOf(value) !== undefined) this.#compared.add(value);
     const best = changing[0] ?? found.find(({ did }) => !known.has(did));
     if (best !== undefined) {
@@ -487,8 +488,8 @@ export class Payload {
     if (isOnlyIn(name, Number.prototype, Object.prototype)) return this.#as('number', 1, name);
     if (name in Object.prototype) return Reflect.get({}, name) as unknown;
     if (name === 'includes') return this.#expect('end');
-    // Arrays and strings both have the remaining members, such as `length` and `slice`. Assume a
-    // string.
+    // The members that get here, such as `length` and `slice`, exist on both arrays and strings.
+    // Assume that the payload is a string.
     if (name in Array.prototype) return this.#as('text', 'text', name);
     return this.#member(name);
   }

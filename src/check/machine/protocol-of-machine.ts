@@ -186,7 +186,8 @@ function declareMachine(
     ...(input !== undefined && { input }),
     ...(Object.keys(actors).length > 0 && { actors }),
   }) as RoleOptions<AnyStateMachine, undefined>;
-  // A list may get many items at once, and grow by a few more, but not forever.
+  // The context may take in all items of a generated payload at once, so the limit on the items of
+  // a field must leave room for them.
   const payloadMax = itemsIn([events, actors]);
   const makePolicy = () => new MachinePolicy(trial);
   const first = initialSizes(machine, name, withFunctions({ input, actors }), makePolicy());

@@ -34,8 +34,9 @@ export function judgeWalkedMachine(
   }).filter(({ severity }) => severity === 'error');
   const findings = [...errors, ...unreadTypes(machine)];
   if (errors.length > 0 || ofProperties === 'violated') return { verdict: 'violated', findings };
-  // A timer that fires is a step of a walk even if a guard rejects it. A step of a child passes no
-  // part of this chart.
+  // Find out whether any walk has taken a transition. A timer that fires counts as a step of a walk
+  // even if a guard rejects its event, so require that the step has used a part of the chart. A
+  // step of a child machine uses no part of this chart, but counts anyway.
   const steps = Object.values(process.passed).flatMap((passed) => [...passed]);
   const takesStep = steps.some((parts) => parts.length > 0 || runsReceivers(machine.chart));
   return { verdict: takesStep ? ofProperties : 'unknown', findings };

@@ -152,7 +152,7 @@ export class Original {
   readonly result: ReturnType<typeof verdictsOf>;
   /** The properties that can catch a mutant: those that the original satisfies, as it should. */
   readonly holding: readonly string[];
-  /** The work of its check. */
+  /** The work that the check of the original model has taken, in the unit of `workOf`. */
   readonly work: number;
   /** The work for the mutant that is being judged. */
   #meter: WorkMeter = { work: 0 };
@@ -467,7 +467,8 @@ export class Original {
       statesMax: this.#limits.statesMax,
       copiesMax: this.copiesMax,
     };
-    // Each process does this once, for any mutant, so it counts for none.
+    // Compute what the original reaches, once per operating-system process. This work is charged to
+    // no mutant, because any mutant might be the first to need it.
     this.#progress ??= { found: yield* this.#withinMemory(progressOf(this.#system, options), 0) };
     const within = this.#progress.found;
     const own = within && (yield* this.#withinMemory(progressOf(mutant, { ...options, within })));
@@ -507,9 +508,9 @@ export class Original {
   #onlyMattersIfExercised({ kind, role }: Mutant): boolean {
     if (kind === 'action' || kind === 'durable') return true;
     if (kind !== 'transition' && kind !== 'guard false') return false;
-    // In a parallel state, a transition that conflicts with one in another region may never be
-    // taken, and still keep the later transitions for its event from being tried. So removing it
-    // can matter.
+    // In a parallel state, a transition may never be taken because it conflicts with one in another
+    // region. It still hides the later transitions for the same event, so removing it can change
+    // the behavior.
     const { chart } = this.model.processes.find((process) => process.role === role)!;
     return !nodesOf(chart).some(({ type }) => type === 'parallel');
   }

@@ -416,8 +416,8 @@ class MutateRun {
           continue;
         }
         const judged = await judgment!();
-        // Workers may be ahead, but the mutants are paid for in order, as if one process checked
-        // them.
+        // Charge the mutants' work in the order of the list, even if workers have finished later
+        // mutants first. The work then runs out at the same mutant with any number of workers.
         this.#retryWorkLeft -= judged?.work ?? 0;
         if (judged === undefined || this.#retryWorkLeft < 0) return false;
         if (judged.outcome.kind === 'cut off') retry.why = 'the search was cut off';

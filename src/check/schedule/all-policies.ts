@@ -7,7 +7,7 @@ import { portablePolicies } from './portable-policies.ts';
 import type { SearchPolicy } from './search-policy.ts';
 
 /**
- * The policies of all searches. Each policy says when its search is due. Of searches that are due
- * at once, those of earlier rows start first, and end last.
+ * The policies of all searches. Each policy says when its search is due. If several searches are
+ * due at once, the one listed first starts first and ends last.
  */
 export const allPolicies: readonly SearchPolicy[] = [zonesPolicy, ...portablePolicies];

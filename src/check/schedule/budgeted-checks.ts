@@ -29,9 +29,9 @@ import type { SearchPolicy } from './search-policy.ts';
 import { workLimits } from './work-limits.ts';
 
 /**
- * In a timed model, an extra check with this many times the budget visits its short runs. A bug may
- * need one process to repeat a stimulus more often than a full check can allow all processes to. No
- * other search would find such a bug if it lies between two ticks.
+ * A timed model gets one extra check, which has this many times the budget but visits only short
+ * runs. A bug may need one process to repeat a stimulus more often than a complete check can
+ * afford. If that bug also lies between two ticks, no other search would find it.
  */
 const shortRunsFactor = 4;
 /** The work that a check needs apart from its searches, such as for its tables and its result. */
@@ -87,8 +87,8 @@ export class BudgetedChecks implements SlicedSearch {
   #shortRunsStart: number | undefined;
 
   /**
-   * @param mayOffer - Whether the model still seems to keep growing, so that an offer of budgets is
-   *   the best result.
+   * @param mayOffer - Whether the model still seems infinite, so that the best possible result is
+   *   to suggest budgets to the user.
    */
   constructor(ledger: CheckLedger, mayOffer: () => boolean) {
     this.#ledger = ledger;
@@ -217,9 +217,10 @@ export class BudgetedChecks implements SlicedSearch {
       ...listBudgets(model.budgets),
       ...sources.map(({ role, name }) => ({ role, name, max })),
     ]);
-    // A check with budgets leaves random walks and the search `cheapest` to the outer check that
-    // has started it. With a budget of 1, it also skips further grids, which would only delay the
-    // choice of the stimuli and timers to limit.
+    // Choose the searches for this inner check with budgets. It runs neither random walks nor the
+    // search `cheapest`, because the outer check runs those. With a budget of 1, it also skips the
+    // searches with shorter ticks or more time, which would only delay choosing the stimuli and
+    // timers to limit.
     const isUsed = (policy: SearchPolicy) =>
       !['budgets', 'cheapest', 'walks'].includes(policy.name) &&
       (max > 1 || policy !== gridsPolicy);
@@ -330,8 +331,9 @@ function isWeaker(scopes: readonly NoRun[], earlier: readonly NoRun[]): boolean 
 }
 
 /**
- * The budgets may cut off a run before it reaches its liveness goal. This marks that run as a
- * suspect in the result, so that the climb continues it without budgets and looks for a livelock.
+ * The budgets may cut off a run before it reaches its liveness goal. This function marks such a run
+ * in the result, so that a search of random runs (the climb) continues it without budgets and looks
+ * for a livelock.
  */
 function withSuspects(result: PropertyResult): PropertyResult {
   if (result.cutOff === undefined || result.scope === undefined) return result;

@@ -1,6 +1,6 @@
 /**
- * The state of a running check. Each policy reads it to decide whether its search is due, and which
- * share it gets.
+ * The state of a running check. Each search has a policy, which reads this state to decide when the
+ * search starts, and which share of the work it gets.
  */
 import type { FaultlineError } from '../../base/errors.ts';
 import type { SharedSteps } from '../../engine/system/shared-steps.ts';
@@ -25,8 +25,8 @@ import type { GridDirection, Timing, Variant } from './variant.ts';
 import { workLimits } from './work-limits.ts';
 
 /**
- * All that a running check knows: its variants, its searches, their entries and facts, and what
- * follows from these.
+ * All that a running check knows: its versions of the model (variants), its searches, their
+ * findings, and what follows from these findings.
  */
 export class CheckLedger {
   readonly model: Model;
@@ -87,16 +87,16 @@ export class CheckLedger {
   }
 
   /**
-   * The variant that the check's options describe. If the code reads the clock, Faultline has given
-   * it a horizon.
+   * The version of the model (variant) that the check's options describe. If the code reads the
+   * clock, this variant has a time limit (a horizon) that Faultline has chosen.
    */
   get primary(): Variant {
     return this.last('declared', 'horizon')!;
   }
 
   /**
-   * The variants so far whose grids improve in one direction, such as ever shorter ticks, except
-   * replaced ones.
+   * The versions of the model (variants) that were added in one direction, such as with ever
+   * shorter ticks. Variants that another has replaced are left out.
    */
   gridsOf(direction: GridDirection): readonly Variant[] {
     const { variants } = this;
@@ -139,8 +139,8 @@ export class CheckLedger {
   }
 
   /**
-   * Whether no open property has a counterexample or is undecided within the budgets that the check
-   * has chosen.
+   * Whether the budgets that the check has chosen suffice for a pass: within them, every unproved
+   * property is decided and has no counterexample.
    */
   get isCoveredInBudgets(): boolean {
     return this.fact('completed budgets')?.coversAll === true;
@@ -161,16 +161,17 @@ export class CheckLedger {
     const stops = this.variants.flatMap((variant): Ledger => {
       const { timing, limit } = variant;
       if (limit === undefined || variant.isOver) return [];
-      // If the verdicts rest on budgets, ignore a limit such as `bytesMax` that has ended a search
-      // without budgets. That search has infinitely many states, so it may well reach a limit while
-      // the check waits for the climb.
+      // If the verdicts hold within chosen budgets, it doesn't matter that a limit such as
+      // `bytesMax` has ended a search without budgets. That search has infinitely many states, so
+      // it may well reach a limit while the check waits for its random runs (the climb).
       if (restsOnBudgets && (variant.isPrimary || timing === 'aging')) return [];
       // If Faultline has chosen no bound or budgets, and time is treated as the protocol declares,
       // this variant is the whole check. The result's `ending` then names the limit, so no
       // `stopped` entry is needed.
       if (timing === 'declared' && !hasChosenLimit) return [];
-      // Once aging has decided the model, the search up to the horizon only runs to count states.
-      // So a limit that ends that search changes no verdict.
+      // Once the search for all time (aging) has decided the model, the search that stops at a time
+      // limit (the horizon) only runs to count states. So no verdict changes if that search is cut
+      // short.
       if (timing === 'horizon' && this.isDecidedByAging) return [];
       return [{ kind: 'stopped', by: limit }];
     });
@@ -234,8 +235,9 @@ export class CheckLedger {
   }
 
   /**
-   * Whether aging has decided the model. A pass with a bound on the copies of a message doesn't
-   * count, because a search up to a horizon can go beyond that bound.
+   * Whether the search that covers all time by merging old timestamps (aging) has decided the
+   * model. A pass with a bound on the copies of a message doesn't count, because a search with a
+   * time limit can go beyond that bound.
    */
   get isDecidedByAging(): boolean {
     const aged = this.last('aging');

@@ -104,8 +104,9 @@ function requireResult(ledger: CheckLedger): void {
     violations.length > 0 && primary.first?.state === 'finished' && primary.isViolated;
   if (error !== undefined && !hasStopped) throw error;
   const zones = ledger.last('zones')?.first;
-  // If a delay isn't a multiple of the tick, only zones can give a result. A result within budgets
-  // would need the climb to look beyond them, and the climb needs ticks.
+  // If a delay isn't a multiple of the tick, only the zone search, which needs no ticks, can give a
+  // result. A pass within budgets isn't enough: random runs (the climb) would have to look beyond
+  // the budgets, and they need ticks.
   const hasRun = violations.length > 0;
   if (!oddDelay || (zones?.outcome && (hasRun || ledger.isFinal || (stop ?? zones.limit)))) return;
   const why = zones?.outcome?.zones!.why ?? zones?.status.unsuited ?? 'some properties need ticks';
@@ -123,9 +124,9 @@ function judged(ledger: CheckLedger, preferred?: Variant): Judged {
   const { model, searches, stop, options } = ledger;
   const first = preferred?.searches.flatMap((one) => one.entries) ?? [];
   const all = [...new Set([...first, ...ledger.entries])];
-  // A violation that was found in whole ticks becomes a verdict if no finer grid has dismissed it.
-  // If the check has ended early, no finer grid was tried, so such a violation only counts for a
-  // property that has a trace anyway.
+  // A violation that was found in whole ticks becomes a verdict unless a search with shorter ticks
+  // has dismissed it. If the check has ended early, no shorter ticks were tried, so the violation
+  // only counts if its property already has a counterexample or witness.
   const isEarly = stop !== undefined || (!options.keepGoing && ledger.violations.length > 0);
   const shown = ofKind(all, 'run').map(({ property }) => property);
   const confirmed = confirmationsOf(all).filter((one) => !isEarly || shown.includes(one.property));
@@ -168,8 +169,8 @@ function hasOnlyGrids(ledger: CheckLedger): boolean {
 }
 
 /**
- * Whether every property that neither has a trace nor is proved got its scope from the checks with
- * chosen budgets.
+ * Whether the verdicts rest on budgets that Faultline has chosen: every property without a proof, a
+ * counterexample or a witness was decided by a check with such budgets.
  */
 function restsOnBudgets(ledger: CheckLedger, { grounds, verdict }: Judged): boolean {
   const budgets = ledger.last('budgets');
@@ -252,8 +253,9 @@ function mainOf(variant: Variant): CheckOutcome | undefined {
 }
 
 /**
- * Adds to the outcome of a covering search what only a search of single states has seen: deadlocks,
- * and premises that read messages.
+ * Completes the outcome of a covering search, which skips states with fewer messages in flight and
+ * so can't see deadlocks or premises that read messages. These come from `other`, a search that
+ * stores every state.
  */
 function withDeadlocksOf(covered: CheckOutcome, other: CheckOutcome): CheckOutcome {
   const measureCoverage = once(() => {
@@ -342,8 +344,8 @@ function withChosenBound(
   outcome: CheckOutcome,
 ) {
   const completed = searches.find((one) => one.knows('completed bound'))?.fact('completed bound');
-  // In a timed model, a chosen bound on runs only serves to find bugs, so the result doesn't report
-  // it.
+  // In a timed model, a bound on runs that Faultline has chosen only serves to find bugs, so the
+  // result doesn't report that bound.
   const bound =
     ledger.model.time.timeouts === 'timed' ? undefined : (completed?.bound ?? outcome.bound);
   const main = confirmedGrowth(ledger, outcome.model, bound);
@@ -411,8 +413,9 @@ function doubtsOf(ledger: CheckLedger, counted: Variant, main: CheckOutcome, fou
   const isOpen = verdict === 'unknown' && counted.timing !== 'budgets';
   const undecided = isOpen && undecidedDoubt(ledger, main);
   return [
-    // An inner check has the chosen budgets as its own, and the outer check looks beyond all its
-    // bounds.
+    // Drop the warnings about unused budgets and about runs beyond a bound. An inner check takes
+    // the budgets that Faultline has chosen for the user's, so these warnings would mislead. The
+    // outer check adds its own below.
     ...(main.doubts ?? []).filter(
       ({ kind }) => kind !== 'unused budgets' && kind !== 'beyond bound',
     ),
@@ -426,7 +429,10 @@ function doubtsOf(ledger: CheckLedger, counted: Variant, main: CheckOutcome, fou
   ];
 }
 
-/** The doubt about a delay that outlasts the horizon which the check offers. */
+/**
+ * The warning about a delay that is longer than the time limit (the horizon) which the check
+ * suggests to the user.
+ */
 function waitBeyondHorizon({ model, reached }: CheckLedger, { properties }: Judged): Doubt[] {
   const wait = reached.longestWait;
   const isBeyond = ({ verdict, scope }: PropertyResult) =>
@@ -459,8 +465,8 @@ function unusedBudgets(ledger: CheckLedger, main: CheckOutcome, { verdict }: Jud
 }
 
 /**
- * The doubt that says why zones have failed, for a model that is also too large for ticks. It
- * replaces the advice to raise a bound or the horizon, which wouldn't help.
+ * The warning that says why the zone search has failed, for a model that is also too large for a
+ * search in ticks. It replaces the advice to raise a bound or the time limit, which wouldn't help.
  */
 function undecidedDoubt(ledger: CheckLedger, main: CheckOutcome) {
   const zones = ledger.last('zones')?.first;
@@ -468,8 +474,8 @@ function undecidedDoubt(ledger: CheckLedger, main: CheckOutcome) {
   const isCut = ledger.variants.some(({ limit, isOver }) => limit && !isOver);
   const isHeldBack = zones?.fact('no proof by zones')?.isBoundTheCause === true;
   if (why === undefined || ledger.stop || isCut || isHeldBack) return undefined;
-  // The model counts as too large for ticks if aging or the search up to the horizon has given up.
-  // Advice to raise a bound would then be no help.
+  // The model counts as too large for a search in ticks if the search for all time (aging) or the
+  // search up to a time limit (the horizon) has given up.
   const hasGivenUp = (one: Variant | undefined) => one && !one.whyUnsearchable && !one.isOver;
   const aged = ledger.last('aging');
   const isTooLarge =

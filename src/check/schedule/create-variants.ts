@@ -30,8 +30,8 @@ export function firstVariant(ledger: CheckLedger): Variant {
 }
 
 /**
- * The variant with a horizon that Faultline has chosen: `ticks`, or more if the user has set
- * `eventsMax`, so that no run within that bound reaches the horizon.
+ * Makes a version of the model that stops the clock at a time limit (a horizon) of `ticks`. If the
+ * user has set `eventsMax`, the horizon is raised so that no run within that bound reaches it.
  */
 function withHorizon(ledger: CheckLedger, ticks: number, replaces?: Variant): Variant {
   const { model, options } = ledger;
@@ -60,8 +60,9 @@ export function furtherVariant(
   const { keepGoing, compareAll, ignored, isPauseDue, mutant } = ledger.options;
   const options: AsyncCheckOptions = {
     search: agesFirst === true ? 'auto' : undefined,
-    // Of the added variants, only aging gets the caller's `statesMax`. Further grids end within
-    // seconds anyway, and a limit on their states would only turn a pass into `unknown`.
+    // Of the versions of the model that the schedule adds, only the one for all time (aging) gets
+    // the caller's `statesMax`. Those with shorter ticks or more time end within seconds anyway,
+    // and a limit on their states would only turn a pass into `unknown`.
     statesMax: timing === 'aging' ? statesMax : undefined,
     copiesMax: ledger.options.copiesMax,
     ...{ eventsMax, depthMax, bytesMax, keepGoing, compareAll, ignored, isPauseDue, mutant },
@@ -85,9 +86,9 @@ function clocksFor(
 ): Model['clocks'] {
   if (timing === 'aging') return { ages, onBetweenTicks };
   if (ages !== undefined) return { ages, skipsWaits: ledger.options.eventsMax === undefined };
-  // A grid with a longer horizon repeats each step half a tick later, to see if moments between
-  // ticks matter. It needn't if aging has decided the model, because aging has already made that
-  // test.
+  // A search with a longer time limit repeats each step half a tick later, to see if the moments
+  // between ticks matter. It skips that test if the search for all time (aging) has decided the
+  // model, because that search has made the same test.
   return timing === 'longer grid' && !ledger.isDecidedByAging ? { onBetweenTicks } : undefined;
 }
 
@@ -119,14 +120,15 @@ function variantsAfterErrorInTicks(
   const { primary } = ledger;
   const longer = (horizon = 0) =>
     horizon > (primary.model.time.horizon ?? 0) ? [withHorizon(ledger, horizon, primary)] : [];
-  // These errors only show that a further grid doesn't suit the model. On that grid, the model
-  // needs a horizon, has a delay that isn't a multiple of the tick, or has too many cases to check,
-  // such as too many initial states.
+  // These errors only show that an added search with shorter ticks or more time doesn't suit the
+  // model: the model then needs a time limit, has a delay that isn't a multiple of the tick, or has
+  // too many cases to check, such as too many initial states.
   const isUnfit = asked !== undefined || isOddDelay(error) || error.code === 'FL109';
   const why = `the search for all time has met an error (${error.problem.replace(/\.$/, '')})`;
   if (timing === 'aging') {
-    // Aging can't report the error itself, because its trace has no real clock times. So aging
-    // gives up, and a search with a long enough horizon finds the error again and reports it.
+    // In the search for all time (aging), the clock stands still, so the trace to this error has no
+    // real times and can't be reported. So that search gives up, and a search with a long enough
+    // time limit finds the error again.
     const steps = error instanceof SpecError ? error.trace.steps : [];
     const tickCount = steps.filter(({ action }) => action.kind === 'tick').length;
     return [...giveUp(variant, why), ...longer(tickCount + 1)];
@@ -145,8 +147,8 @@ function variantsAfterErrorInTicks(
 }
 
 /**
- * Leaves the check to zones, because a delay doesn't fit the tick. If zones have already given up
- * at a limit, that limit now ends the check.
+ * Leaves the check to the zone search, which needs no ticks, because a delay isn't a multiple of
+ * the tick. If the zone search has already given up at a limit, that limit now ends the check.
  */
 function leaveToZones(ledger: CheckLedger, error: FaultlineError): readonly Variant[] {
   ledger.oddDelay = error;
@@ -167,7 +169,10 @@ function giveUp(variant: Variant, why: string): readonly Variant[] {
   return [];
 }
 
-/** Whether the caller can run zones, and hasn't asked for ticks up to a horizon. */
+/**
+ * Whether the zone search may run: the caller supports it, and the model declares no time limit
+ * (horizon).
+ */
 export function allowsZones({ hasZones, model }: CheckLedger): boolean {
   return hasZones && (model.protocol.machine ?? model.time.horizon) === undefined;
 }

@@ -1,6 +1,7 @@
 /**
- * Estimates whether a search will finish, and which prover of a variant is ahead. The estimates use
- * counts and never the clock, so a busy computer makes the same choices.
+ * Estimates whether a search will finish, and which of the searches that can give a proof (provers)
+ * is ahead. The estimates use counts and never the clock, so a busy computer makes the same
+ * choices.
  */
 import { isCoverable } from '../../engine/system/unbounded-messages.ts';
 import type { ScheduledSearch } from './search-policy.ts';
@@ -18,8 +19,9 @@ const plainStatesMax = 50_000_000;
  */
 const symbolicLeadFactor = 8;
 /**
- * A new symbolic search keeps nearly all the work for longer if it finds this many times the states
- * of the plain search for the same work.
+ * A search that has just started gets nearly all the work for a while. For the symbolic search,
+ * that time is extended if it finds this many times the states of the plain search for the same
+ * work.
  */
 const symbolicTrialFactor = 2;
 /**
@@ -57,9 +59,9 @@ export function isAhead(search: ScheduledSearch): boolean {
   // `check model-tests/designs/retries/slots.ts`.
   if (favorsCovering(variant)) return policy.stores === 'any number of copies';
   const deepest = deepestOf(running.filter(decidesAllOpen));
-  // If the symbolic search is far faster than the plain search, it is ahead. The deepest search
-  // that uses a reduction stays ahead beside it: each of its states stands for an unknown number of
-  // others, so the two can't be compared.
+  // If the symbolic search is far faster than the plain search, the symbolic search is ahead. The
+  // deepest search that merges states, as by symmetry, also counts as ahead: each of its states
+  // stands for an unknown number of others, so its speed can't be compared.
   if (symbolic !== undefined && leadsBy(symbolicLeadFactor, symbolic))
     return search === symbolic || (search === deepest && deepest !== variant.first);
   return search === (deepest ?? symbolic ?? search);
@@ -77,8 +79,8 @@ export function isOnTrial(search: ScheduledSearch): boolean {
   const { policy, work, variant } = search;
   if (search === variant.first || policy.proves !== 'all states') return false;
   const isExtended = policy.stores === 'sets of states' && leadsBy(symbolicTrialFactor, search);
-  // A prover's trial ends after a fixed amount of work. The symbolic search gets more if it is far
-  // ahead.
+  // A search that has just started gets nearly all turns until it has done a fixed amount of work
+  // (its trial). The symbolic search gets a longer trial if it is far ahead.
   if (work >= (isExtended ? symbolicLeadFactor : 1) * workLimits.provers.trial) return false;
   // If ever more messages can be in flight, a search that stores each copy can't finish. So it
   // doesn't get the extra work with which a new prover shows how fast it is. This rule changes the
@@ -96,8 +98,9 @@ function leadsBy(factor: number, { status, work, variant: { first } }: Scheduled
 }
 
 /**
- * Whether the covering or the bounded search should get most of the work. One of their states costs
- * as much as thirty of the plain search, so they wait until the plain search can't finish.
+ * Whether the searches for models with ever more messages in flight (`covering` and `bounded`)
+ * should get most of the work. A state costs them thirty times as much as it costs the plain
+ * search, so they are only favored once the plain search can't finish.
  */
 function favorsCovering(variant: Variant): boolean {
   const covering = variant.running.find(({ policy }) => policy.stores === 'any number of copies');
@@ -127,8 +130,9 @@ export function hasUnboundedCopies({ model, searches, ledger }: Variant): boolea
   // Copies of a message can only be counted if the network keeps no order. This rule changes the
   // schedule of `check model-tests/designs/retries/raft-two-terms.ts --fixed`.
   if (model.network.order !== 'unordered') return false;
-  // With aging, it is enough that the climb has seen ever more messages. Messages with a timestamp
-  // all differ, so no other search sees a loop that adds copies of one message.
+  // If stored times age, trust the random runs (the climb) when they have seen ever more messages
+  // in flight. Messages with timestamps all differ, so no other search would notice a loop that
+  // adds copies of one message.
   if (model.clocks?.ages !== undefined && ledger.fact('growth')?.growth.isOfMessages === true)
     return true;
   // Prefer the search that drops obsolete messages as the judge of whether messages pile up. The

@@ -53,9 +53,9 @@ export function givesUp(variant: Variant): boolean {
 export function hasHadItsWork(variant: Variant, workMaxOf: (variant: Variant) => number): boolean {
   const { first, running, work, ledger } = variant;
   if (first!.state === 'abandoned' && running.length === 0) return true;
-  // If something keeps growing and Faultline may bound the runs, the variant doesn't give up here,
-  // because that would also end its search within that bound. That search has its own limits on
-  // work.
+  // If the model keeps growing and Faultline may bound the length of its runs, don't give up here.
+  // Giving up ends all searches of this variant, including the one within that bound, which has its
+  // own limits on work.
   if (mayChooseBound(variant)) return false;
   // Even a variant with little hope of a result gets some work, in which it may find a bug. This
   // rule changes the schedule of

@@ -8,15 +8,18 @@ import { isHalfDone } from './estimates.ts';
 import type { Variant } from './variant.ts';
 import { workLimits } from './work-limits.ts';
 
-/** The value that keeps growing in a variant, if the climb has confirmed one. */
+/**
+ * The value that keeps growing in a version of the model (a variant), if random runs that try to
+ * raise it (the climb) have confirmed the growth.
+ */
 export function growthIn({ ledger, timing, first }: Variant): ConfirmedGrowth | undefined {
   const isFarFromEnd =
     first !== undefined &&
     first.work >= workLimits.clocks.horizonBeforeGrowth &&
     !isHalfDone(first);
-  // A horizon ends most growth. So growth is ignored for the search up to a horizon, until that
-  // search has run for a while and is still far from its end. This rule changes the schedule of
-  // `check model-tests/designs/thresholds/backup-retention.js`.
+  // Stopping the clock at a time limit (the horizon) ends most growth. So for a search with a
+  // horizon, growth is ignored until that search has run for a while and is still far from its end.
+  // This rule changes the schedule of `check model-tests/designs/thresholds/backup-retention.js`.
   if (timing === 'horizon' && !isFarFromEnd) return undefined;
   return ledger.fact('growth')?.growth;
 }
@@ -33,8 +36,9 @@ export function mayChooseBound(variant: Variant): boolean {
   // original protocol.
   if (options.mutant !== undefined) return false;
   if (timing !== 'horizon') return true;
-  // The search up to a horizon only gets a bound on runs if aging neither runs nor has a result
-  // within such a bound. Aging's result would be stronger, because it covers all time.
+  // This search stops the clock at a time limit (the horizon), whereas the aging search covers all
+  // time, and so gives the stronger result. So choose no bound here if the aging search is still
+  // running, or already has a result within a bound.
   const aged = ledger.last('aging');
   return (
     aged === undefined || (aged.running.length === 0 && !aged.outcomes.some((one) => one.bound))
@@ -48,7 +52,8 @@ export function mayChooseBound(variant: Variant): boolean {
 export function needsBound(variant: Variant): boolean {
   if (!mayChooseBound(variant)) return false;
   // If only the messages in flight grow, a search that needn't store all their copies may still
-  // give a proof. The bound waits for such a search for a while.
+  // give a proof. So don't settle for a bound while such a search runs, unless it has taken too
+  // long.
   const mayFinish = variant.running.some(
     (search) =>
       search.policy.stores === 'any number of copies' ||
@@ -70,8 +75,9 @@ export function endsAtBound(variant: Variant): boolean {
 
 /**
  * Whether the user's `statesMax` has ended a search of a variant. The verdict is then `unknown`,
- * even if a property holds within a bound that Faultline has chosen. A caller that sets `workMax`,
- * such as `mutate`, has set `statesMax` itself, so that limit doesn't count.
+ * even if a property holds within a bound that Faultline has chosen. If the caller sets `workMax`,
+ * as `mutate` does, `statesMax` comes from that caller and not from the user, so the result is
+ * false.
  */
 export function isCutByStates({ searches, ledger }: Variant): boolean {
   return searches.some(({ limit }) => limit === 'statesMax') && !ledger.settings.workMax;
@@ -88,8 +94,8 @@ export function triesBudgets({ searches }: CheckLedger): boolean {
 }
 
 /**
- * Whether the climb still follows a rising value that may have a maximum, so that the model may be
- * finite after all.
+ * Whether random runs (the climb) are still raising a value that may turn out to have a maximum, so
+ * that the model may be finite after all.
  */
 export function mayHaveCeiling(ledger: CheckLedger): boolean {
   const trend = ledger.fact('trend');

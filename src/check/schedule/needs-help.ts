@@ -1,6 +1,6 @@
 /**
- * Decides when the plain search needs help. A helper is a search that joins it on the same variant,
- * such as covering.
+ * Decides when other searches (helpers), such as the symbolic search, should join the plain
+ * breadth-first search on the same model.
  */
 import type { CheckLedger } from './check-ledger.ts';
 import { bytesMaxOf, canVisitAll, isHalfDone, workAtEnd } from './estimates.ts';
@@ -35,11 +35,12 @@ export function needsHelp(variant: Variant): boolean {
   // If the plain search has found a loop that adds messages, it can't finish, so it needs help.
   // This rule changes the schedule of `check model-tests/designs/retries/slots.ts`.
   if (plain.knows('unbounded messages')) return true;
-  // If the climb has seen ever more messages in flight, the plain search can't finish, so it needs
-  // help.
+  // If random runs (the climb) have seen ever more messages in flight, the plain search can't
+  // finish, so other searches should join it.
   if (variant.ledger.fact('growth')?.growth.isOfMessages === true) return true;
-  // A variant with aging gets no help just for being slow: the helpers that speed up a finite
-  // model, such as the symbolic search, don't support aging. This rule changes the schedule of
+  // A search that covers all time by merging old timestamps (aging) gets no help just for being
+  // slow: the searches that speed up a finite model, such as the symbolic search, don't support
+  // aging. This rule changes the schedule of
   // `check model-tests/designs/durations/tikv-lease-ticks.js --fixed`.
   if (!variant.isPrimary) return false;
   // If a limit has ended the plain search within about a second of work, no helper starts: so low a

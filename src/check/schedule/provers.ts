@@ -1,6 +1,6 @@
 /**
- * The rules that the provers in ticks share: on which variants helpers may start, and how provers
- * divide the work.
+ * The rules that the searches in ticks share if they can give a proof (provers): when they may join
+ * the plain search, and how they divide the work.
  */
 import { withAids } from '../aids.ts';
 import type { AidedOptions } from '../../searches/options.ts';
@@ -20,8 +20,9 @@ import type { Variant } from './variant.ts';
 import { workLimits } from './work-limits.ts';
 
 /**
- * If the code reads the clock, aging and the search up to a horizon run side by side. The one that
- * is less likely to give the result only gets this fraction of its usual share of the work.
+ * If the code reads the clock, two searches run side by side: one covers all time (aging), and one
+ * stops at a time limit (the horizon). The one that is less likely to give the result only gets
+ * this fraction of its usual share of the work.
  */
 const secondFraction = 0.25;
 /**
@@ -127,13 +128,13 @@ function isSurpassedByBudgets({ timing, ledger }: Variant): boolean {
 }
 
 /**
- * If the code reads the clock, two variants compete: aging, and the one with a horizon that
- * Faultline has chosen. Returns whether this variant is the one that is less likely to give the
- * result.
+ * If the code reads the clock, two versions of the model (variants) compete: one covers all time
+ * (aging), and one stops at a time limit (the horizon). Returns whether this variant is the one
+ * that is less likely to give the result.
  */
 function isSecondChoice({ timing, ledger }: Variant): boolean {
-  // If a delay of the model outlasts the horizon, that horizon can show little, so aging is
-  // preferred. This rule changes the schedule of
+  // If some delay is longer than the time limit (the horizon), the search up to that limit can show
+  // little, so the search for all time (aging) is preferred. This rule changes the schedule of
   // `check model-tests/designs/durations/tikv-lease-ticks.js --fixed`.
   if (ledger.outlastsHorizon) return timing === 'horizon';
   // If no delay outlasts the horizon, the search up to the horizon is preferred to aging, because

@@ -116,8 +116,9 @@ function restated(
     const { constraint: _, ...within } = entry.within;
     entry = { ...entry, within };
   }
-  // The entry needs no limit to a grid if it comes from zones, which cover every moment, or if the
-  // user has declared a horizon, and so asks only about whole ticks up to it.
+  // An entry normally holds only for the moments that its search has tried. It needs no such limit
+  // if it comes from the zone search, which covers every moment, or if the user has declared a time
+  // limit, and so asks only about the whole ticks up to that limit.
   if (timing === 'zones') return [entry];
   if (ledger.model.time.horizon !== undefined) return [atHorizon(entry, model)];
   return onOwnGrid(variant, entry, outcome);
@@ -133,9 +134,9 @@ function onOwnGrid(
   outcome?: SearchOutcome,
 ): Ledger {
   let entry = onGrid(found, model);
-  // Drop the entry's trace of a run that was cut off before its liveness goal. Shortly before a
-  // horizon that Faultline has chosen, any goal is out of reach, so that run is no sign of a
-  // livelock.
+  // Drop the entry's trace of a run that was cut off before its liveness goal. Faultline has chosen
+  // to stop the clock at a time limit (the horizon), and shortly before that limit any goal is out
+  // of reach. So the run is no sign of a livelock.
   if ('notes' in entry && entry.notes?.cutOff && model.time.horizon !== undefined) {
     const cutOff = { ...entry.notes.cutOff, trace: undefined, stepsToBounds: undefined };
     entry = { ...entry, notes: { ...entry.notes, cutOff } };

@@ -101,7 +101,8 @@ export class Scheduler {
         if (hasBegun && !ledger.isFinal) yield* this.#table.load(ledger);
         this.#askPolicies();
         if (this.#running.length === 0) break;
-        // Searches end one by one, because what one reports at its end may give work to another.
+        // End the searches one at a time, because the outcome of one search may give another search
+        // new work.
         const ending = this.#nextToEnd();
         const search = ending ?? this.#nextToWork();
         try {
@@ -112,7 +113,8 @@ export class Scheduler {
           this.#fail(search, error);
         }
       }
-      // Freeze the horizon, so that the code that explains the result can't raise it any more.
+      // The searches may raise the model's time limit (the horizon). Fix it now, so that the code
+      // that explains the result can't raise it any further.
       fixHorizon(ledger.primary.model);
       return outcomeOf(ledger);
     } finally {
@@ -243,9 +245,9 @@ export class Scheduler {
   #start(search: ScheduledSearch): SlicedSearch | undefined {
     const { policy, variant } = search;
     if (this.#started.has(search)) return this.#started.get(search);
-    // Sharing local steps between searches costs time. So sharing isn't turned on for a first
-    // search whose result the caller wants, for a single process, or for a model with clocks, since
-    // a step that reads the clock is never shared.
+    // Sharing the computed steps of charts between searches costs time. So sharing stays off in
+    // three cases: for a first search whose result the caller wants, for a model with a single
+    // process, and for a model with clocks, since a step that reads the clock is never shared.
     const isFirst = search === this.ledger.searches[0] || variant.timing !== 'declared';
     const { processes } = variant.model;
     if (!(isFirst && variant.wantsPlainResult) && processes.length > 1 && !hasClocks(variant.model))
@@ -311,8 +313,8 @@ export class Scheduler {
     search.status = sliced.status();
     search.facts = sliced.facts?.() ?? [];
     search.progress = sliced.progress();
-    // Only record the transitions of a search that hasn't wrongly dropped a message as obsolete.
-    // Otherwise it has tried deliveries that may be impossible.
+    // Record which transitions the search has taken, unless it has wrongly dropped a message as
+    // obsolete. In that case, it has tried deliveries that may be impossible.
     const isSure = tables !== undefined && tables.obsolete?.wrong === undefined;
     if (isSure && tables.model.time.tick === model.time.tick) reached.addSteps(tables);
   }

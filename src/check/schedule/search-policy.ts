@@ -80,9 +80,9 @@ export interface SearchPolicy {
   readonly endsTurn?: (search: ScheduledSearch, sliced: SlicedSearch) => boolean;
 
   /**
-   * Whether this search refuses to give its memory to another search that has found all its states,
-   * and only has to decide the properties. The schedule only asks the prover with the highest
-   * share.
+   * Whether this search keeps its memory even though another search needs it. That other search has
+   * found all its states, and only has to decide the properties. The schedule only asks the search
+   * that can give a proof and has the highest share of the work.
    */
   readonly keepsMemory?: (search: ScheduledSearch) => boolean;
   /**
@@ -183,7 +183,10 @@ export class ScheduledSearch {
   }
 }
 
-/** Whether a search is a prover that is running, or is postponed and may start again. */
+/**
+ * Whether a search may still give a proof: it is of a kind that can, and it is running or may start
+ * again.
+ */
 export function mayProve({ policy, state }: ScheduledSearch): boolean {
   return policy.proves !== 'nothing' && (state === 'running' || state === 'postponed');
 }

@@ -13,8 +13,8 @@ const patientPlain: SearchPolicy = {
 };
 
 /**
- * Only some rows of the table of searches. Unless the plain search is among them, it lets the
- * others decide whatever they can.
+ * The policies of only the named searches, for a test. If the plain search isn't named, it is still
+ * included, but lets the others decide whatever they can.
  */
 export function only(
   names: readonly SearchPolicy['name'][],

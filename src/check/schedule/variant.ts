@@ -1,7 +1,6 @@
 /**
  * A variant is the model of a check with one treatment of time, such as a shorter tick. Each search
- * runs on one variant. A model that reads no clock usually has a single one, apart from those of
- * zones, of the climb and of the budgets.
+ * runs on one variant. If a model reads no clock, most of its searches share one variant.
  */
 import { newInference, type Inference } from '../../engine/system/live-messages.ts';
 import { endsSearch } from '../../engine/verdict/verdict.ts';
@@ -28,7 +27,10 @@ export type Timing =
    * variant.
    */
   | 'sampled'
-  /** Time runs without any horizon. Only the climb searches this variant. */
+  /**
+   * Time runs without any limit. Only the climb, which raises numbers in random runs, searches this
+   * variant.
+   */
   | 'endless'
   /**
    * The variant stands for the checks with budgets that Faultline has chosen. Each of those has

@@ -45,9 +45,9 @@ export const workLimits = {
      */
     aloneIfWanted: 4_000_000,
     /**
-     * If the caller wants the plain search's number of states, helpers join that search for being
-     * slow only if its estimated total work is at least this limit × (this limit / its work so
-     * far). The second factor discounts early estimates, which are too high.
+     * If the caller wants the plain search's number of states, other searches join it for being
+     * slow only if it is expected to need at least this much work. Early estimates are too high, so
+     * the estimate is first scaled by (work so far / this limit).
      */
     aloneUntilEndIfWanted: 40_000_000,
     /**
@@ -101,13 +101,13 @@ export const workLimits = {
    */
   clocks: {
     /**
-     * The zone search starts once aging has done this much work. That is one turn, in which aging
-     * finishes a tiny model.
+     * The zone search starts once the aging search, which covers all time in whole ticks, has done
+     * this much work. That is one turn, enough for the aging search to finish a tiny model.
      */
     agingBeforeZones: 100_000,
     /**
-     * The search up to the horizon waits until aging has done this much work, because aging's
-     * result covers all time.
+     * The search that stops the clock at a time limit (the horizon) waits until the aging search
+     * has done this much work, because the aging search covers all time.
      */
     agingBeforeHorizon: 1_500_000,
     /**
@@ -121,10 +121,10 @@ export const workLimits = {
      */
     unlikely: 3_000_000,
     /**
-     * Aging gives up after this much work even if nothing speaks against a result, so that the
-     * check ends. The search up to the horizon has this limit only if it just counts states that no
-     * option has asked for, or if it may finish in spite of growing messages or a long delay. A
-     * search that is half done goes on.
+     * The search for all time (aging) gives up after this much work even if it may still finish, so
+     * that the check ends. The search up to a time limit (the horizon) has this limit in two cases:
+     * it only counts states that no option has asked for, or it may finish in spite of growing
+     * messages or a long delay. A search that is half done goes on.
      */
     likely: 30_000_000,
   },
@@ -159,8 +159,9 @@ export const workLimits = {
   },
 
   /**
-   * All further grids of one direction, such as ever shorter ticks, give up once they have done
-   * this much work together. They usually only widen the scope of a pass, so they are kept short.
+   * The limits for the searches with shorter ticks or more time (further grids). All searches of
+   * one kind, such as those with ever shorter ticks, share one limit. They usually only widen the
+   * scope of a pass, so they are kept short.
    */
   grids: {
     'longer grid': 1_200_000,
@@ -221,23 +222,26 @@ export const workLimits = {
    */
   cheapest: {
     /**
-     * The limit if its bound is high already, or if a timed model has other bounds to offer. More
-     * would add little.
+     * The limit for the search `cheapest` if its bound is high already, or if other searches have
+     * found bounds within which a timed model passes. More work would add little.
      */
     ample: 500_000,
     /**
-     * The limit for a timed model without other bounds to offer. Ticks use up its bound, so it
-     * rarely gets deep.
+     * The limit for the search `cheapest` in a timed model for which no other search has found a
+     * passing bound. Each tick counts toward its bound, so it rarely gets deep.
      */
     timed: 3_000_000,
-    /** The limit otherwise, because each further timeout or stimulus may show a bug. */
+    /**
+     * The limit for the search `cheapest` in all other cases. It is the highest, because each
+     * further timeout or stimulus in a run may show a bug.
+     */
     usual: 5_000_000,
   },
 
   climb: {
     /**
-     * The climb usually starts once the whole check has done this much work, so that a small model
-     * ends without it.
+     * The climb, which raises numbers in random runs, usually starts once the whole check has done
+     * this much work. A small model is decided before then.
      */
     start: 600_000,
     /**

@@ -14,8 +14,9 @@ import { workLimits } from '../work-limits.ts';
 import { plainPolicy } from './plain.ts';
 
 /**
- * Aging starts as soon as the code reads the clock. It is a plain search, so it gets its share and
- * ends by the same rules.
+ * The aging search, which covers all time by merging old timestamps, starts as soon as the code
+ * reads the clock. It is a plain breadth-first search, so the plain search's rules decide its share
+ * of the work and its end.
  */
 export const agingPolicy: SearchPolicy = {
   ...plainPolicy,
@@ -47,8 +48,9 @@ function workMaxOfAging(variant: Variant): number {
   const { ledger, running } = variant;
   const { agesFirst, search, eventsMax } = ledger.options;
   const growth = growthIn(variant);
-  // If something keeps growing, aging only gets the minimum of work that every variant gets, unless
-  // only messages grow and a helper may cope with them.
+  // If something keeps growing, the aging search can't finish, so it only gets the minimum of work
+  // before it gives up. The exception is if only messages grow, and another search that may cope
+  // with them has joined.
   if (growth && (!growth.isOfMessages || running.length === 1)) return 0;
   // If the user of `faultline check` has set `--search plain` or `--events-max`, aging never gives
   // up on a model that may be finite.

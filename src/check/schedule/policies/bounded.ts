@@ -44,9 +44,10 @@ function isBeyondCovering(property: Property): boolean {
 }
 
 /**
- * Whether the bounded search should wait, because the covering search is still at work on a safety
- * property and hasn't taken long. The bounded search needs the local states of a complete covering
- * search to tell that more copies may show a bug. This rule changes the schedule in
+ * Whether the bounded search, which limits the copies of each message, should wait for the covering
+ * search, which allows any number. It waits while the covering search works on a safety property
+ * and hasn't taken long. Only by comparing local states with a complete covering search can it tell
+ * that more copies may show a bug. This rule changes the schedule in
  * `model-tests/searches/covering/covering.long.test.ts`.
  */
 function waitsForCovering(variant: Variant): boolean {

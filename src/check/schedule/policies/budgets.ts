@@ -16,8 +16,8 @@ import {
 import { overrunFactor, workLimits } from '../work-limits.ts';
 
 /**
- * The checks with budgets start once: when no proof is expected any more, and no search is getting
- * nearly all the work.
+ * The checks with budgets that Faultline chooses start at most once. They start when no proof is
+ * expected any more, and no other search is getting nearly all the work.
  */
 export const budgetsPolicy: SearchPolicy = {
   name: 'budgets',
@@ -35,12 +35,15 @@ export const budgetsPolicy: SearchPolicy = {
   share: (search) =>
     needsBudgets(search.variant.ledger) && hasWorkLeft(search) ? shares.full : shares.paused,
   ends: ({ variant }) => variant.ledger.isFinal,
-  // If the checks with budgets lose their memory, they end, and the highest budgets that they have
-  // completed are their result.
+  // If another search needs their memory, the checks with budgets end. Their result is then that of
+  // the highest budgets that they have completed.
   evict: (_, sliced) => ({ outcome: sliced.outcome(), state: 'abandoned' }),
 };
 
-/** Whether the best result to expect is an offer of budgets. */
+/**
+ * Whether no proof is expected, so that the best result is a pass within budgets that Faultline
+ * chooses and suggests to the user.
+ */
 function needsBudgets(ledger: CheckLedger): boolean {
   const { primary, options, oddDelay } = ledger;
   const variants = [primary, ledger.last('aging') ?? primary];
@@ -75,13 +78,15 @@ function hasWorkLeft(search: ScheduledSearch): boolean {
   const { ownWork = 0 } = search.status;
   const completed = search.fact('completed budgets');
   const callersMax = ledger.settings.workMax ?? Infinity;
-  // The checks get the most work until they have covered two overlapping jobs, which many bugs
-  // need. This rule changes the schedule of `check model-tests/designs/growing/election.ts`.
+  // The checks get their highest limit on work until they have decided all properties with a budget
+  // above 1. Many bugs need two jobs that overlap, which a budget of 1 may not allow. This rule
+  // changes the schedule of `check model-tests/designs/growing/election.ts`.
   if (completed?.coversAll !== true || completed.max === 1)
     return ownWork < Math.min(untilCovered, callersMax);
   const nextFits = (workMax: number) =>
     completed.nextWork < Math.min(workMax, callersMax) && ownWork < overrunFactor * workMax;
-  // After that, the budgets rise only while the next check is expected to be cheap.
+  // Once a budget above 1 has been checked, the budgets rise only while the next check is expected
+  // to be cheap.
   if (nextFits(usual)) return true;
   const isMissed = (name: string) => !completed.reached().has(name);
   // If another search has taken a transition that no run within the budgets takes, a higher budget

@@ -14,8 +14,8 @@ import { shares, type ScheduledSearch, type SearchPolicy } from '../search-polic
 import { overrunFactor, workLimits } from '../work-limits.ts';
 
 /**
- * A bound this high gets little further work, because few bugs need more. A timeout or a stimulus
- * causes a few steps.
+ * Once the search `cheapest` has covered all runs with this many timeouts and stimuli (`events`) or
+ * this many `steps`, it gets little further work, because few bugs need longer runs.
  */
 const highBound = { events: 12, steps: 48 };
 
@@ -40,9 +40,9 @@ export const cheapestPolicy: SearchPolicy = {
   },
   start: (variant) => {
     const { model, options, ledger } = variant;
-    // The bound of `cheapest` is only offered in an untimed model for which no budgets suffice. In
-    // a timed model, each tick counts toward the bound, so the bound could end all runs before a
-    // timeout fires.
+    // The search `cheapest` bounds the number of timeouts and stimuli in a run. Suggest that bound
+    // to the user only in an untimed model for which no budgets suffice. In a timed model, each
+    // tick counts toward the bound, so the bound could end all runs before a timeout fires.
     const mayOffer = () =>
       model.time.timeouts !== 'timed' && endsAtBound(variant) && !ledger.isCoveredInBudgets;
     return new CheapestSearch(model, withAids({ ...options, workers: undefined }), mayOffer);
@@ -58,8 +58,9 @@ export const cheapestPolicy: SearchPolicy = {
 };
 
 /**
- * Whether `cheapest` has had its work. This doesn't depend on a test's timeout, because a lower
- * bound on a slow computer could hide a bug.
+ * Whether the search `cheapest` has used up its work, and should stop raising its bound. A test's
+ * timeout plays no part, because a slow computer would then stop at a lower bound and could miss a
+ * bug.
  */
 function hasHadItsWork(search: ScheduledSearch): boolean {
   const { ledger } = search.variant;

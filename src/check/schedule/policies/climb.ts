@@ -34,7 +34,10 @@ const weights = { rising: 4, idle: 0.0025 };
  */
 const narrowLevelStates = 100;
 
-/** The climb runs beside the provers, with a share that depends on the signs of growth. */
+/**
+ * The climb (random runs that try to raise numbers) runs beside the searches that can give a proof.
+ * The more signs of growth it finds, the larger its share of the work.
+ */
 export const climbPolicy: SearchPolicy = {
   name: 'climb',
   proves: 'nothing',
@@ -73,8 +76,8 @@ export const climbPolicy: SearchPolicy = {
     // and hand it over. This rule changes the schedule of
     // `check model-tests/designs/thresholds/order-saga.js`.
     if (search.status.hasFinding === true && wantsFindings(ledger)) return shares.full;
-    // If the verdicts rest on budgets, a bound or a horizon, the check waits until the climb has
-    // looked beyond that limit.
+    // If the verdicts hold only within budgets, a bound on runs or a time limit, the check waits
+    // until random runs (the climb) have looked for bugs beyond that limit.
     const hasLimit = hasChosenLimit(ledger) || ledger.options.eventsMax !== undefined;
     // This rule changes the schedule of `check model-tests/designs/growing/election.ts`.
     if (hasLimit && hasWorkLeft(search)) return shares.full;
@@ -106,8 +109,9 @@ function isDue(ledger: CheckLedger): boolean {
 }
 
 /**
- * The climb for a variant. Undefined if the user has set a bound, and that bound has cut off no run
- * that waits for a liveness goal.
+ * Creates the climb, the search that raises numbers in random runs. If the user has set a bound,
+ * the climb only continues the runs that the bound has cut off before a liveness goal, and is
+ * undefined if there are none.
  */
 function climbOf({ model, options, ledger }: Variant): Climb | undefined {
   const { eventsMax, mutant, depthMax } = options;
@@ -147,8 +151,8 @@ function weightInBackground(search: ScheduledSearch): number {
   // If the climb has done its planned runs, or no value rises, it gets almost no work.
   if (trend?.isFinal === true || (trend?.isFlat === true && !ledger.knows('possible growth')))
     return weights.idle;
-  // If other searches wait to hear whether the model is infinite, the climb gets a full share for
-  // its first runs. This rule changes the schedule of
+  // If other searches need to know whether the model is infinite, the climb, whose random runs find
+  // that out, gets a full share of the work for its first runs. This rule changes the schedule of
   // `check model-tests/designs/growing/election.ts`.
   if (search.work < workLimits.climb.firstLook && isUrgent(ledger)) return shares.full.weight;
   return shares.background.weight;

@@ -9,8 +9,8 @@ import { hasUnboundedCopies } from '../estimates.ts';
 import { hasMessages, helperPolicy } from '../provers.ts';
 
 /**
- * The covering search joins a plain search that needs help, in a model with messages. It refuses at
- * its start if messages can hold others up, as in a `fifo` network. `helperPolicy` in `provers.ts`
+ * The covering search joins a plain search that needs help, in a model with messages. It gives up
+ * at once if one message can block another, as in a `fifo` network. `helperPolicy` in `provers.ts`
  * adds the conditions that all helpers share: for example, no prover of all states starts if a
  * process's data keeps growing.
  */

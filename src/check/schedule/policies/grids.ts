@@ -24,8 +24,9 @@ import { workLimits } from '../work-limits.ts';
 import { plainPolicy } from './plain.ts';
 
 /**
- * For each direction in which a grid can improve, the function that makes the model of the next
- * grid. The direction with the least work so far goes first, and this order breaks a tie.
+ * For each way to try more moments in time, such as a shorter tick or a later time limit, the
+ * function that makes the next model to search. The way that has had the least work goes first, and
+ * in a tie the one listed first.
  */
 const nextModels = {
   'longer grid': withLongerHorizon,
@@ -47,9 +48,9 @@ const briefFraction = 0.2;
 const hintedFactor = 8;
 
 /**
- * Further grids are searched one at a time, once all other provers have ended. Each gets the share
- * of a plain search, but ends as soon as the verdicts are known, because no caller needs its number
- * of states.
+ * The searches with shorter ticks or more time (further grids) run one at a time, once all other
+ * searches that can give a proof have ended. Each gets the same share of the work as a plain
+ * search, but ends as soon as the verdicts are known, because no caller needs its number of states.
  */
 export const gridsPolicy: SearchPolicy = {
   ...plainPolicy,
@@ -61,8 +62,8 @@ export const gridsPolicy: SearchPolicy = {
     // `model-tests/searches/zones/combined.long.test.ts`.
     if (last !== undefined && last.first === undefined) return [last];
     if (ledger.searches.some(mayProve) || ledger.isFinal || ledger.oddDelay) return [];
-    // If the properties hold within chosen budgets, no grid starts here: each check with budgets
-    // has tried its own grids.
+    // If the properties hold within budgets that Faultline has chosen, start no search with shorter
+    // ticks or more time here: each check with budgets has run such searches itself.
     if (ledger.isCoveredInBudgets) return [];
     // If all properties hold in scopes that cover every moment, a further grid would add nothing.
     if (ledger.coveredScopes?.every(({ grid }) => grid === undefined)) return [];
@@ -79,9 +80,9 @@ export const gridsPolicy: SearchPolicy = {
  */
 function nextGrid(ledger: CheckLedger): Variant | undefined {
   const names = ledger.unproved;
-  // Only a grid with a shorter tick checks a property that was violated in whole ticks. The other
-  // grids keep the declared tick, so they would only find that violation again, even if a finer
-  // grid has dismissed it.
+  // A property that was violated in whole ticks is only checked again with a shorter tick. A search
+  // with more time keeps the declared tick, so it would just find the same violation, even if a
+  // shorter tick has already dismissed it.
   const suspected = ofKind(ledger.entries, 'suspicion').filter(({ violation }) => violation);
   const unsuspected = names.filter((name) => !suspected.some(({ property }) => property === name));
   const due = directions
@@ -89,9 +90,9 @@ function nextGrid(ledger: CheckLedger): Variant | undefined {
     .sort((one, other) => costOf(ledger, one) - costOf(ledger, other));
   for (const direction of due) {
     const asked = direction === 'finer grid' ? names : unsuspected;
-    // Skip a grid if properties are unproved, but none of them is left for this grid to check. If
-    // all properties are decided, the grid still runs, because a chart may have an error at a
-    // moment that wasn't tried.
+    // Skip this search if some properties are unproved, but it would check none of them. If all
+    // properties are decided, the search still runs, because a chart may have an error at a moment
+    // that wasn't tried.
     const isNeedless = asked.length === 0 && names.length > 0;
     const model = isNeedless ? undefined : nextModels[direction](ledger, asked);
     if (model !== undefined) return furtherVariant(ledger, direction, model);
@@ -126,8 +127,8 @@ function hasWorkLeft(grid: Variant): boolean {
   const hinting = ledger.variants.find(({ tellsHalfTicks }) => tellsHalfTicks);
   if (hinting === undefined || grid !== ledger.gridsOf('finer grid')[0])
     return costOf(ledger, direction) < workMaxOf(ledger, direction);
-  // A grid with a shorter tick has at least twice the states. So if the search in whole ticks was
-  // long, that grid can't finish, and gets no extra work.
+  // A shorter tick gives at least twice the states. So if the search in whole ticks took long, the
+  // search with the shorter tick can't finish, and gets no extra work.
   const extraWork = 2 * hinting.work > hintedMax ? 0 : hintedFactor * hinting.work;
   return grid.work < Math.min(hintedMax, hintedMin + extraWork);
 }
@@ -162,8 +163,9 @@ function withFinerTick(ledger: CheckLedger, names: readonly string[]): Model | u
   const isNeeded = names.length === 0 ? missesMoments(model, []) : asked.length > 0;
   const finer = isNeeded ? withShorterTick(model) : undefined;
   if (finer === undefined) return undefined;
-  // A duration that the longer tick has kept exact may lie among the merged times of the shorter
-  // one.
+  // With a shorter tick, the aging search merges timestamps at a younger age, perhaps below a
+  // duration that the code compares them with. So pass it these durations, to test that the merging
+  // is harmless.
   const thresholdsMs = [...(ledger.fact('comparisons')?.durationsMs ?? [])];
   const ages = finer.clocks?.ages;
   return {
@@ -173,7 +175,10 @@ function withFinerTick(ledger: CheckLedger, names: readonly string[]): Model | u
   };
 }
 
-/** Whether a property counts ticks, so that it would mean something else with shorter ones. */
+/**
+ * Whether a property reads a timer or the clock drift, which are both counted in ticks. With a
+ * shorter tick, that property would mean something else.
+ */
 function readsTicks({ model, knownSteps }: SearchOutcome): boolean {
   return knownSteps.some(
     ({ tables }) =>
@@ -182,8 +187,8 @@ function readsTicks({ model, knownSteps }: SearchOutcome): boolean {
 }
 
 /**
- * The model for the next longer grid, which has twice the last horizon. Undefined if more time
- * wouldn't help, or the horizon would be too long.
+ * The model with twice the time limit (horizon) of the last search. Undefined if more time wouldn't
+ * help, or the horizon would be too long.
  */
 function withLongerHorizon(ledger: CheckLedger, names: readonly string[]): Model | undefined {
   const { primary } = ledger;
@@ -205,8 +210,9 @@ function withOlderAges(ledger: CheckLedger, names: readonly string[]): Model | u
   const ages = last!.model.clocks!.ages!;
   const { tick = 1, horizon } = ledger.primary.model.time;
   const exactAgeMs = 2 * Math.max(ages.exactAgeMs, horizon! * tick);
-  // Aging keeps no time exact for longer than the longest horizon that a model may have.
-  // This rule changes the schedule in `model-tests/semantics/failures/premises.long.test.ts`.
+  // Stop once timestamps would have to be kept exact for more than `horizonMax` ticks, the longest
+  // time limit that a model may have. This rule changes the schedule in
+  // `model-tests/semantics/failures/premises.long.test.ts`.
   if (exactAgeMs > horizonMax * tick) return undefined;
   return { ...askingOnly(ledger.model, names), clocks: { ages: { ...ages, exactAgeMs } } };
 }

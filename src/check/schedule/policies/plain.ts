@@ -33,8 +33,8 @@ import type { Variant } from '../variant.ts';
 import { workLimits } from '../work-limits.ts';
 
 /**
- * The search up to the horizon waits for aging for at most this fraction of the caller's time, such
- * as a test's timeout.
+ * The search that stops the clock at a time limit (the horizon) lets the search for all time
+ * (aging) go first, but for at most this fraction of the caller's time, such as a test's timeout.
  */
 const agingTimeFraction = 0.2;
 /**
@@ -83,8 +83,9 @@ export const plainPolicy: SearchPolicy = {
     sliced.run?.isEndless() === true &&
     !search.knows('unbounded messages'),
   keepsMemory: ({ name, variant }) => name === 'plain' && variant.wantsPlainResult,
-  // If the plain search loses its memory, it reports its states so far. The result needs a number
-  // of states, even if the check ends before this search starts again.
+  // If another search takes its memory, the plain search reports the states that it has found so
+  // far. The result needs a number of states, even if the check ends before the plain search starts
+  // again.
   evict: ({ name }, sliced) =>
     name === 'plain' ? { outcome: sliced.outcome('bytesMax'), state: 'postponed' } : undefined,
 };
@@ -104,16 +105,18 @@ function startExplicit(model: Model, options: AidedOptions): SlicedSearch {
 }
 
 /**
- * Whether the search up to a horizon that Faultline has chosen must wait, because aging has only
- * just begun, or makes that search needless.
+ * Whether the search that stops the clock at a time limit (the horizon) must wait, because the
+ * search for all time (aging) has only just begun, or has made it needless.
  */
 function waitsForAging(ledger: CheckLedger): boolean {
   const { agesFirst, eventsMax, timeUsed } = ledger.options;
   const aged = ledger.last('aging');
   if (!ledger.readsClock || aged?.whyUnsearchable !== undefined) return false;
   if (aged?.first === undefined) return !ledger.isFinal;
-  // With the user's `eventsMax`, no run reaches the horizon. So its search covers that bound
-  // without aging's samples, once aging has looked for cycles in which time passes.
+  // With the user's `eventsMax`, no run reaches the time limit (the horizon), so this search covers
+  // that bound exactly, whereas the aging search relies on samples. But only the aging search finds
+  // cycles in which time passes. So wait until it has ended, and don't start if it has found a
+  // violation or the verdicts are final.
   if (eventsMax !== undefined) return aged.running.length > 0 || ledger.isFinal || aged.isViolated;
   // If aging has decided the model and the caller reports aging's number of states, as
   // `faultline check` does, the search up to the horizon never starts. This rule changes the
@@ -146,8 +149,9 @@ function isHorizonUseless(variant: Variant): boolean {
   // `model-tests/searches/turns/giving-up.slow.test.ts`.
   if (ledger.options.agesFirst === true && ledger.isDecidedByAging) return true;
   if (!ledger.outlastsHorizon || !mayGiveUpEarly(variant) || running.some(isHalfDone)) return false;
-  // A delay outlasts the horizon. So its search adds nothing if another search, such as zones, has
-  // already covered every moment.
+  // Some delay is longer than the time limit (the horizon), so the search up to that limit can show
+  // little. It is useless if another search, such as the zone search, has already covered every
+  // moment.
   return ledger.coveredScopes?.every(({ grid }) => grid === undefined) === true;
 }
 
@@ -158,12 +162,12 @@ function workMaxUpToHorizon(variant: Variant): number {
   const { checkpoint, workers, statesMax, eventsMax } = ledger.options;
   const growth = growthIn(variant);
   if (eventsMax !== undefined) return Infinity;
-  // If aging has decided the model, the search up to the horizon only counts states, so its work is
-  // limited. It isn't if the caller has set `checkpoint`, `workers` or `statesMax`, and so waits
-  // for that number.
+  // If the search for all time (aging) has decided the model, the search up to the time limit only
+  // counts states, so its work is limited. The work is unlimited if the caller has set
+  // `checkpoint`, `workers` or `statesMax`, and so wants that count.
   if (ledger.last('aging')?.isDecided === true)
     return (checkpoint ?? workers ?? statesMax) === undefined ? likely : Infinity;
-  // If an option has asked for this very search, the search never gives up.
+  // If an option has asked for this search and no other, the search never gives up.
   if (!variant.allowsHelpers) return Infinity;
   // If a delay outlasts the default horizon, the search up to that horizon can show little, so it
   // gives up early.
@@ -227,8 +231,8 @@ function maySoonReachError(search: ScheduledSearch, error: FaultlineError): bool
 }
 
 /**
- * Whether the plain search goes on with aging or up to the default horizon, after other searches
- * have decided the model.
+ * Whether the plain search of a model that reads the clock goes on after other searches have
+ * decided that model.
  */
 function goesOnWithClocks(search: ScheduledSearch): boolean {
   const { variant, work } = search;
@@ -247,8 +251,8 @@ function goesOnWithClocks(search: ScheduledSearch): boolean {
     const isHuge = ledger.fact('comparisons')?.hasCounters === true || ledger.reached.waitsLong;
     return !isHuge && work < (endsAtProof ? forCountsInTest : forCounts);
   }
-  // If aging has finished, the search up to the horizon is likely to finish, too, so it goes on
-  // until it gives up.
+  // If the search for all time (aging) has finished, the search up to a time limit is likely to
+  // finish, too, so it goes on until it has used up its work.
   if (ledger.isDecidedByAging) return !givesUp(variant);
   return work < forCounts;
 }

@@ -71,7 +71,10 @@ export const symbolicAlonePolicy: SearchPolicy = {
       : new SymbolicSearch(variant.model, withAids(variant.options)),
 };
 
-/** Only a search of single states finds the cycles that pass through a step with a budget. */
+/**
+ * Whether a model has both budgets and a liveness property. The symbolic search can't decide such a
+ * property, because it misses the cycles that pass through a step with a budget.
+ */
 function hasBudgetedLiveness({ budgets, properties }: Model): boolean {
   return budgets !== undefined && Object.values(properties).some(isLiveness);
 }

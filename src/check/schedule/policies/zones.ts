@@ -51,8 +51,8 @@ export const zonesPolicy: SearchPolicy = {
   ends: (search) => {
     const { ledger } = search.variant;
     if (isNeedless(ledger)) return true;
-    // The user's horizon keeps the check short, so zones don't go on in the background just to look
-    // for a livelock.
+    // If the user has set a time limit (a horizon), the check should be short, so the zone search
+    // doesn't go on in the background just to look for a livelock.
     if (ledger.model.time.horizon !== undefined && search.work >= leadWorkOf(search))
       return undismissedViolationsIn(ledger.entries).length === 0;
     // Zones end if a search in ticks has visited all states, and no run between two ticks could
@@ -63,8 +63,8 @@ export const zonesPolicy: SearchPolicy = {
 };
 
 /**
- * With the user's horizon, zones get the model for all time, and only the properties that the
- * horizon leaves in doubt.
+ * The model for the zone search. If the user has set a time limit (a horizon), the result has no
+ * such limit, and keeps only the properties whose verdict may depend on later times.
  */
 function modelForZones({ model, entries }: CheckLedger): Model {
   const { horizon, ...time } = model.time;
@@ -73,9 +73,9 @@ function modelForZones({ model, entries }: CheckLedger): Model {
 }
 
 /**
- * The properties that are violated at the user's horizon, or whose goal gets out of reach before
- * it. A loop that stores the time never repeats a state in ticks, so only zones can tell it from a
- * wait that the horizon has cut off.
+ * The properties that are violated at the user's time limit (the horizon), or whose goal can no
+ * longer be reached before that limit. A livelock that stores the time never repeats a state, so
+ * only the zone search can tell it from a long wait that the horizon has cut off.
  */
 function doubtfulAtHorizon(entries: Ledger): readonly string[] {
   const outOfReach = ofKind(entries, 'no run').filter(({ notes }) => notes?.cutOff?.trace);
@@ -83,8 +83,9 @@ function doubtfulAtHorizon(entries: Ledger): readonly string[] {
 }
 
 /**
- * Whether the zone search should start again. Zones prove nothing while a user's bound, such as a
- * constraint, may cut off runs, but the searches in ticks have since shown that it cuts off none.
+ * Whether the zone search should start again. It gives no proof while a bound of the user, such as
+ * a constraint, may cut off runs. So it starts again once the searches in ticks have shown that the
+ * bound cuts off no run.
  */
 function mayStartAgain(last: ScheduledSearch): boolean {
   const wasHeldBack = last.fact('no proof by zones')?.isBoundTheCause === true;
@@ -102,7 +103,8 @@ function isDue(ledger: CheckLedger): boolean {
   if (!ledger.readsClock) return !hasUsersBound(ledger) && isDueWithoutClocks(ledger);
   const aging = ledger.last('aging')?.searches ?? [];
   const hasAgingEnded = aging.length > 0 && !aging.some(mayProve);
-  // If the code reads the clock, zones start once aging has had its first turn, or has ended.
+  // If the code reads the clock, the zone search starts once the aging search, which covers all
+  // time in whole ticks, has had its first turn or has ended.
   return ledger.work('aging') >= workLimits.clocks.agingBeforeZones || hasAgingEnded;
 }
 
@@ -155,7 +157,10 @@ function isNeedless(ledger: CheckLedger): boolean {
   return ledger.isFinal && !(violations.length > 0 && mayShorten && ledger.error === undefined);
 }
 
-/** The amount of its own work until which the zone search gets nearly all turns. */
+/**
+ * The zone search gets nearly all turns until it has done the amount of work that this function
+ * returns.
+ */
 function leadWorkOf(search: ScheduledSearch): number {
   const { ledger } = search.variant;
   const { primary } = ledger;
