@@ -85,8 +85,8 @@ export function sourceOf(
 const vocabularies = memoize((chart: ProcessDeclaration['chart']) => vocabularyOf(chart));
 
 /**
- * Random runs that try to raise the numbers and lengths in a model's states. The climb is such a
- * probe.
+ * Random runs that try to raise the numbers and lengths in a model's states. `Climb` in
+ * `climb/climb.ts` implements this interface.
  */
 export interface GrowthProbe {
   readonly work: number;
@@ -144,7 +144,7 @@ function boundFor(stateSlots: StateSlots): string {
 /**
  * Lists the data that was still growing when a search was cut short: numbers, lists and records in
  * contexts, and messages in flight. This is the usual reason why a search does not end. A value in
- * a context is only listed if a climb confirms that it keeps rising.
+ * a context is only listed if random runs (a climb) confirm that it keeps rising.
  *
  * Cost: one look at each distinct local state, inbox and channel content, and a `Climb` for each
  * suspect value.
@@ -175,9 +175,9 @@ export function growthUntil(
 }
 
 /**
- * Turns growth that a climb has confirmed into an entry of a result's `growth`. As the way to stop
- * that growth, it suggests `limit`: the budgets or the bound within which the check has covered all
- * runs.
+ * Turns a value that random runs have confirmed to keep growing into an entry of a result's
+ * `growth`. To stop the growth, the entry suggests `limit`: the budgets or the bound within which
+ * the check has covered all runs.
  */
 export function growthOf(
   { what, most }: ConfirmedGrowth,
@@ -197,7 +197,7 @@ export function isMessageCount(what: string): boolean {
 }
 
 /**
- * Whether a number, a list or an inbox has begun to rise in a search's states, so that a climb
+ * Whether a number, a list or an inbox has begun to rise in a search's states, so that random runs
  * should test if it keeps growing.
  */
 export function mayGrow(stateSlots: StateSlots): boolean {
@@ -236,8 +236,9 @@ function risingIn(
 }
 
 /**
- * Whether a climb confirms that a value keeps growing. It continues the value's climb for at most
- * `budget.work`. After an interrupt (`budget.isLast`), it is enough that the value has risen far.
+ * Whether random runs that try to raise a value (a climb) confirm that it keeps growing. Each call
+ * continues these runs for at most `budget.work`. After an interrupt (`budget.isLast`), it is
+ * enough that the value has risen far.
  */
 function isConfirmed(
   { model }: StateSlots,
@@ -257,8 +258,9 @@ function isConfirmed(
 }
 
 /**
- * For each model and each name of a value: its running climb, or whether that climb has confirmed
- * growth. They are cached, because a running check asks repeatedly.
+ * For each model and each name of a value: the random runs that are still trying to raise it, or
+ * else whether they have confirmed that it keeps growing. These are cached, because a running check
+ * asks repeatedly.
  */
 const climbs = new WeakMap<Model, Map<string, GrowthProbe | boolean>>();
 
@@ -377,7 +379,8 @@ function* sizesIn(stateSlots: StateSlots): Generator<SizedPart> {
 
 function* sizesOf(owner: string, context: FoundContext): Generator<SizedPart> {
   for (const [key, value] of Object.entries(context)) {
-    // A stored time doesn't count as growth, because aging or the horizon keeps its values finite.
+    // A timestamp doesn't count as growth. Searches keep timestamps finite, either by merging old
+    // ones or by stopping the clock at a time limit.
     if (typeof value !== 'number' || sinceStart(value) === undefined)
       yield { what: `${key} of ${owner}`, size: sizeOf(value) };
   }

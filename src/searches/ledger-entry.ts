@@ -49,8 +49,8 @@ export interface NoRun extends Claim {
 }
 
 /**
- * A sign of a violation that keeps a property from passing. A search that covers the scope `within`
- * and finds no counterexample dismisses it.
+ * An unconfirmed sign of a violation, which keeps a property from passing. The suspicion is
+ * dismissed if a search covers all runs in `within` and finds no counterexample.
  */
 export interface Suspicion extends Claim {
   readonly kind: 'suspicion';
@@ -63,7 +63,11 @@ export interface Suspicion extends Claim {
   readonly notes?: ResultNotes;
 }
 
-/** A cycle, a deadlock, a trap or an unreached goal that a search in ticks has found. */
+/**
+ * A violation that a search has found by trying steps only at whole ticks, so that it may vanish at
+ * other times. It is a cycle, a deadlock, a state from which a goal is out of reach, or a goal that
+ * no run has reached.
+ */
 export interface GridViolation extends Pick<FoundRun, 'trace' | 'isShortest'> {
   /**
    * Whether the violation may disappear if steps can also happen between two ticks. For example, a
@@ -75,7 +79,10 @@ export interface GridViolation extends Pick<FoundRun, 'trace' | 'isShortest'> {
    * either. The search has only tried some of those later times.
    */
   readonly needsLaterTimes?: boolean;
-  /** True if the user's horizon has cut off the run, so that no later time was tried. */
+  /**
+   * True if the run has ended at the user's time limit (the horizon), so that no later time was
+   * tried.
+   */
   readonly isCutOff?: boolean;
 }
 
@@ -106,13 +113,14 @@ export type LedgerFact =
    */
   | { readonly kind: 'ceiling'; readonly property: string; readonly behind: number }
   /**
-   * The climb has looked beyond the check's limits. It has continued the runs that a bound cut off
-   * before their liveness goal, and has raised a counter as high as `most`.
+   * Random runs (the climb) have looked beyond the check's limits. They have continued the runs
+   * that a bound cut off before their liveness goal, and have raised a counter as high as `most`.
    */
   | { readonly kind: 'climbed'; readonly most: number }
   /**
-   * No comparison of two times changes its answer at another distance than `changesMs`. The zone
-   * search reports this if it could analyze all the code that it has met.
+   * Every comparison of two times in the code changes its result only when their difference reaches
+   * one of `changesMs`, such as 1000 for `age >= 1000`. The zone search reports this fact if it
+   * could analyze all the code that it has met.
    */
   | { readonly kind: 'thresholds'; readonly changesMs: readonly number[] };
 

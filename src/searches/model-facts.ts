@@ -52,8 +52,9 @@ type GrowthFact =
   | {
       readonly kind: 'followed waits';
       /**
-       * How many results of liveness properties the climb has followed up. In each, a bound had cut
-       * off a run before its goal, and the climb has continued that run to look for a livelock.
+       * How many results of liveness properties have been followed up. In each, a bound had cut off
+       * a run before its goal, and random steps have since continued that run to look for a
+       * livelock.
        */
       readonly count: number;
       /**

@@ -38,14 +38,15 @@ export interface CheckOptions
    */
   readonly eventsMax?: number | undefined;
   /**
-   * If messages pile up, liveness, deadlocks and traps pass with at most this many copies of each
-   * message in flight. Only the default search applies it. By default, it is the protocol's
-   * `copiesMax`.
+   * If messages pile up, liveness, deadlock and `alwaysReachable` properties may pass if they hold
+   * with at most this many copies of each message in flight. Only the default search applies this
+   * bound. By default, it is the protocol's `copiesMax`.
    */
   readonly copiesMax?: number | undefined;
   /**
-   * If the code reads the clock and has no proof, the check passes although waits of more
-   * milliseconds are only sampled. By default, it is the protocol's `sampledAfterMs`.
+   * Lets a model that reads the clock pass without a proof. The check must try every wait up to
+   * this many milliseconds, and only samples of longer waits. By default, it is the protocol's
+   * `sampledAfterMs`.
    */
   readonly sampledAfterMs?: number | undefined;
   /** Checks only the properties with these names. By default, all. */
@@ -125,15 +126,16 @@ export interface AsyncCheckOptions extends CheckOptions, SliceOptions<CheckProgr
    */
   readonly mutant?: string | undefined;
   /**
-   * If true, the result for a model that reads the clock has aging's numbers of states. By default,
-   * it has those of the search up to the horizon.
+   * If true, the result for a model that reads the clock has the numbers of states of the search
+   * for all time (aging). By default, it has those of the search that stops the clock at a time
+   * limit (the horizon).
    *
    * @internal
    */
   readonly agesFirst?: boolean | undefined;
   /**
-   * If true, the check of a model that reads the clock ends soon after a proof, without counting
-   * all states up to the horizon.
+   * If true, the check of a model that reads the clock ends soon after a proof. It doesn't go on to
+   * count all states up to its time limit (the horizon).
    *
    * @internal
    */

@@ -79,8 +79,8 @@ export interface StoredRun extends SearchRun {
  * symmetric processes. `covering` decides safety for any number of equal messages, and `bounded`
  * decides the other properties with a bound on these copies. If something keeps growing, `cheapest`
  * checks all runs up to a bound on timeouts and stimuli, and the `climb` samples longer runs.
- * `zones` decide safety, deadlocks and liveness for all times and counters. No result has a
- * `long run`: that name remains for programs that mention it.
+ * `zones` decide safety, deadlocks and liveness for all times and counters. The name `long run` is
+ * accepted by this type, but never occurs in a result.
  */
 export type SearchName = (typeof searchNames)[number] | 'long run';
 
@@ -168,8 +168,8 @@ export function once<Value>(compute: () => Value): () => Value {
 }
 
 /**
- * Whether a search has left out longer runs because of budgets, a bound, a depth or a default
- * horizon. Anything that the search hasn't seen may still happen in those runs.
+ * Whether a search has left out longer runs because of budgets, a bound, a depth, or a time limit
+ * that Faultline has chosen. Anything that the search hasn't seen may still happen in those runs.
  */
 export function hasLongerRuns({
   bound,

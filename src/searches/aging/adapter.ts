@@ -24,8 +24,9 @@ import { judges } from '../../engine/refinement.ts';
 import { premisesOf } from '../../engine/verdict/property-kinds.ts';
 
 /**
- * The model with which aging begins: of past times, it keeps little more than their order. A search
- * of it throws `AgesTooCoarse` if a step or a property can tell apart times that it merges.
+ * The model with which the aging search begins. It merges old timestamps as far as possible, and
+ * keeps little more than their order. Searching it throws `AgesTooCoarse` if a step or a property
+ * can tell merged timestamps apart.
  *
  * @param sampledAfterMs - The user's bound, up to which ages must be exact.
  */
@@ -38,7 +39,8 @@ export function firstAgedModel(model: Model, sampledAfterMs = 0): Model {
 
 /**
  * Adds the durations with which the code compares times, such as the length of a lease, to the
- * settings of aging. Aging's tests for wrongly merged times then also try times of these ages.
+ * settings of the aging search. That search merges old timestamps, and tests that the code can't
+ * tell them apart. It then also tests timestamps that are exactly this old.
  *
  * @returns Undefined if the settings already have such durations, or keep gaps between times exact
  *   beyond all of them.
@@ -55,8 +57,9 @@ export function agesForThresholds(ages: Ages, allMs: Iterable<number>): Ages | u
  * it can.
  */
 export function whyNotAging({ time, properties }: Model, ages: Ages): string | undefined {
-  // If a chart rounds times to a unit longer than a tick, such as seconds, aging tracks how much of
-  // that unit has passed. Each tick then changes the state, so no state would look like a deadlock.
+  // If a chart rounds times to a unit longer than a tick, such as seconds, the state also holds how
+  // much of that unit has passed. Each tick then changes the state, so the search could never see a
+  // deadlock.
   const isRounded = ages.unitMs > (time.tick ?? 1);
   return isRounded && Object.values(properties).some((one) => hasTrait(one, 'readsDeadlocks'))
     ? 'a chart rounds the time to seconds, and a deadlock needs ticks of whole seconds'
@@ -64,9 +67,9 @@ export function whyNotAging({ time, properties }: Model, ages: Ages): string | u
 }
 
 /**
- * If an outcome comes from aging, this gives its traces real clock times. It also turns off aging's
- * tests for wrongly merged times, so that the audits and explanations that follow can't throw
- * `AgesTooCoarse`.
+ * Prepares the outcome of the aging search, in which the clock stands still, for the report: its
+ * traces get real clock times. This function also turns off that search's tests for wrongly merged
+ * timestamps, so that the audits and explanations that follow can't throw `AgesTooCoarse`.
  */
 export function outcomeInRealTime(aged: Model, outcome: SearchOutcome): SearchOutcome {
   const { clocks, ...model } = aged;

@@ -38,7 +38,8 @@ const shorteningStepsMax = 20_000;
  */
 export function inRealTime(aged: System, result: PropertyResult, judges: Judges): PropertyResult {
   const { name, trace, cutOff } = result;
-  // A trace whose model has no aging, such as one from the climb, has real times already.
+  // A trace that wasn't found with the clock standing still (aging), such as one from a random run,
+  // has real times already.
   if (trace !== undefined && trace.model.clocks?.ages === undefined) return result;
   const runs = new TimelessRuns(aged);
   const property = aged.stateSlots.model.properties[name]!;

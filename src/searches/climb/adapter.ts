@@ -1,5 +1,6 @@
 /**
- * The climb as a search that takes turns with the others.
+ * The climb as a search that takes turns with the others. The climb takes short random runs from
+ * the states in which a number, such as the length of a log, was highest so far.
  *
  * Proves: only what a trace shows, which is a violation or a witness. A number that keeps growing,
  * or a long run that never reaches a liveness goal, is evidence, not proof. If the climb finds
@@ -31,8 +32,8 @@ import type { Ledger, LedgerEntry } from '../ledger-entry.ts';
 import { isLiveness } from '../../protocol/property.ts';
 
 /**
- * The questions that a running climb asks the check. The answers change as the other searches make
- * progress.
+ * The questions that the climb, a search of random runs, asks the check while it runs. The answers
+ * change as the other searches make progress.
  */
 interface ClimbContext {
   /** The properties that are still undecided. */
@@ -43,23 +44,26 @@ interface ClimbContext {
    */
   readonly waits: () => readonly PropertyResult[];
   /**
-   * Whether the climb should hand over its traces now. It holds them back, for example, while
-   * another search may soon find a shorter one.
+   * Whether this search should report its counterexamples now. The answer is no while, for example,
+   * another search may soon find a shorter counterexample.
    */
   readonly isReporting: () => boolean;
   /**
-   * Whether the check has run so long that the climb should also try to raise numbers that rise
-   * only rarely.
+   * Whether the check has already run for a long time. If so, this search also tries to raise
+   * numbers that rise only once in hundreds of steps, such as a count of finished jobs.
    */
   readonly isLate: () => boolean;
   /**
-   * Whether the check's verdicts hold only within a bound. They then depend on what the climb has
-   * seen beyond that bound.
+   * Whether the check's verdicts hold only within a bound. If so, what this search has seen beyond
+   * that bound, such as an apparent livelock, goes into the verdicts.
    */
   readonly isJudging: () => boolean;
 }
 
-/** Continues a climb, and reports its findings once they are shortened and replayed. */
+/**
+ * Runs the climb (random runs that try to raise numbers) in slices, and reports its counterexamples
+ * and witnesses once they are shortened and replayed.
+ */
 export class ClimbSearch implements SlicedSearch {
   work = 0;
   isAtMilestone = false;
@@ -152,8 +156,8 @@ export class ClimbSearch implements SlicedSearch {
   }
 
   /**
-   * Whether all stimuli and timers behind some growth have budgets, and the value hasn't risen
-   * beyond the highest yet.
+   * Whether a growing value may yet stop at a budget: every stimulus and timer that raises the
+   * value has a budget, and the value hasn't exceeded the highest of these budgets.
    */
   #mayEndAtBudget({ sources, most }: ConfirmedGrowth): boolean {
     const { budgets } = this.#climb.runs.system.stateSlots.model;
@@ -212,7 +216,8 @@ export function climbForWaits(
 ): Climb | undefined {
   const waiting = properties.filter(({ cutOff }) => cutOff?.suspects !== undefined);
   if (waiting.length === 0) return undefined;
-  // Remove the horizon: time stops there, so no run could be kept from a liveness goal beyond it.
+  // Remove the model's time limit (the horizon). Time stops there, so a run couldn't go on long
+  // enough to show a livelock.
   const { horizon, ...time } = model.time;
   const asked = Object.fromEntries(waiting.map(({ name }) => [name, model.properties[name]!]));
   return new Climb(
@@ -240,10 +245,10 @@ export function entriesOfClimb(climb: Climb): Ledger {
       : "a long, fair run doesn't reach the goal, which looks like a livelock, unless it is an even longer job";
     return { kind: 'suspicion', property, by: 'climb', within: {}, notes: { why, cutOff } };
   });
-  // Zones may suspect a bug that needs a counter to get very high, and the result says so unless
-  // the climb has got as high. But if a run has left the constraint or the user's bound, the model
-  // may never allow such a value. So report `Infinity` as the highest value, which dismisses these
-  // suspicions.
+  // The zone search may suspect a bug that needs a very high counter. The result mentions that
+  // suspicion unless these random runs have raised a counter as high. If a run has left the
+  // constraint or the user's bound, the model may never allow such a value. So report `Infinity` as
+  // the highest value, which drops these suspicions.
   const reached = climb.reach.map((one) => Math.abs(one.most));
   const most = climb.runs.hasLeftBounds ? Infinity : Math.max(0, ...reached);
   return [...livelocks, { kind: 'fact', fact: { kind: 'climbed', most } }];

@@ -46,8 +46,9 @@ const hugeValue = 1e300;
  */
 const overflowRecordsMax = 3;
 /**
- * A number counts as rising slowly if each new highest value takes, on average, this many times
- * `Climber.patience`, the steps after which a run usually gives up on raising a number.
+ * A number counts as rising slowly if each new highest value takes, on average, more steps than
+ * this factor times `Climber.patience`. That is the number of steps after which a run usually gives
+ * up on raising a number.
  */
 const slowFactor = 4;
 
@@ -57,8 +58,8 @@ const slowFactor = 4;
  */
 export class CeilingSearch {
   /**
-   * The record history of the number that seems to grow without limit. Reset to undefined if the
-   * number later stops at a maximum.
+   * The number that seems to grow without limit, with the runs that have raised it. Reset to
+   * undefined if the number later stops at a maximum.
    */
   growing: MeasureHistory | undefined;
   readonly #climber: Climber;
@@ -84,9 +85,9 @@ export class CeilingSearch {
   }
 
   /**
-   * The record history of the number that counts as growing without limit. If there is none, that
-   * of the number being raised, provided that it has reached a new highest value `manyRecords`
-   * times.
+   * The number that counts as growing without limit, with the runs that have raised it. If there is
+   * none, the number that is being raised, provided that it has reached a new highest value
+   * `manyRecords` times.
    */
   get risen(): MeasureHistory | undefined {
     const { history } = this.#leader ?? {};

@@ -1,5 +1,6 @@
 /**
- * The runs of the climb: how they are stored, extended and checked, and how much work that takes.
+ * The random runs with which the climb tries to raise numbers in the states: how they are stored,
+ * extended and checked, and how much work that takes.
  */
 import type { Check, StateTest } from '../../engine/explore/checks.ts';
 import { finish, type Pausable } from '../../engine/explore/pausable.ts';
@@ -81,7 +82,8 @@ export interface Disturbance {
   readonly fault?: Action['kind'];
   readonly isHeld?: (step: SystemStep) => boolean;
   /**
-   * The disturbance that remains once the run stops holding steps back, such as an earlier fault.
+   * The fault, if any, that had already disturbed this run before it began to hold steps back. It
+   * becomes the run's disturbance again once the steps are released.
    */
   readonly released?: Disturbance | undefined;
 }
@@ -151,8 +153,9 @@ const workPer = {
  */
 const messageSize = 20;
 /**
- * A run that is kept from a liveness goal ends when its state gets too large. That only suggests a
- * livelock if the run has lasted at least this many fair rounds.
+ * A run that avoids a liveness goal ends when its state gets too large. That only suggests a
+ * livelock if the run has lasted at least this many fair rounds. In a fair round, each action that
+ * fairness demands is taken or disabled.
  */
 const unfinishedRoundsMin = 3;
 /**
@@ -280,8 +283,8 @@ export class CheckedRuns {
     const system = this.system;
     const stepper = this.#stepper;
     this.stepCount += 1;
-    // A run ends when its state gets too large. Within the first fair rounds, that is no sign of a
-    // livelock, because a run can pile up data just by putting off a fair action.
+    // A run ends when its state gets too large. Early in a run, that is no sign of a livelock,
+    // because a run can pile up data just by putting off an action that fairness demands.
     const size = this.sizeOf(run);
     if (size > sizeMax)
       return (run.wait?.rounds ?? 0) < unfinishedRoundsMin ? [] : this.#giveUp(run);
@@ -432,9 +435,10 @@ export class CheckedRuns {
   }
 
   /**
-   * Whether a run, in a model with clocks, has reached a state with no pending timer or delivery
-   * that is unlike the earlier such states. Every tick changes such a state, so only a costly test
-   * with aging times can tell whether anything else will ever happen.
+   * Whether a run in a model with clocks has reached a new kind of quiet state: one with no pending
+   * timer or delivery, and unlike the quiet states seen so far. Such a state may be a deadlock. But
+   * every tick changes its time, so only a costly test can tell whether anything else will ever
+   * happen.
    */
   #isNewlyQuiet(run: LinkedRun, steps: readonly SystemStep[]): boolean {
     if (!hasClocks(this.#model) || steps.some(({ action }) => action.kind === 'deliver'))

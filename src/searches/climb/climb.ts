@@ -47,8 +47,8 @@ export interface ClimbOptions {
 const workFor = {
   whole: 6_000_000,
   /**
-   * The limit for a climb that only looks for livelocks. Also, if no number has risen far after
-   * this much work, the climb reports that nothing grows (`isFlat`).
+   * The work after which a climb that only looks for livelocks ends. Any climb reports that nothing
+   * grows (`isFlat`) if no number has risen far after this much work.
    */
   flat: 300_000,
   /**
@@ -65,8 +65,9 @@ const workFor = {
 const urgentFactor = 0.2;
 
 /**
- * For each threshold, how often the climb repeats the stimuli that lead to it while a message from
- * the start of the run is still in flight. See `#overtake`.
+ * A threshold is a value at which a chart starts to act differently, such as a full batch of 100
+ * requests. For each threshold, `#overtake` makes this many attempts to reach it while a message
+ * from the start of the run is still in flight.
  */
 const overtakingsMax = 6;
 
@@ -85,13 +86,14 @@ const stepsPerTickMax = 4;
  */
 const workPerTurn = 20;
 /**
- * The work charged to a region that has no state to continue from, so that other regions get their
- * turn.
+ * The climb explores the states after each threshold (a region) in turn. A region that has no state
+ * to continue from is charged this much work, so that other regions get their turn.
  */
 const emptyRegionWork = 1000;
 /**
- * The chance that a run holds some steps back, such as the delivery of one message: `nearStart` for
- * random runs before any threshold, `onApproach` for runs that repeat the steps to a threshold.
+ * The chance that a run holds some steps back, such as the delivery of one message. `nearStart`
+ * applies to random runs that haven't crossed any threshold, such as a full batch, and `onApproach`
+ * to runs that repeat the steps to a threshold.
  */
 const holdChance = { nearStart: 0.4, onApproach: 0.3 };
 /**
@@ -105,8 +107,8 @@ const disturbedFaultRunCost = 6;
  */
 const latestRecordsCount = 3;
 /**
- * After a run has repeated the steps that lead to a threshold, this many short random runs start
- * from its end.
+ * After a run has repeated the steps that lead to a threshold, such as the 25th retry, this many
+ * short random runs start from its end.
  */
 const runsAfterApproach = 3;
 /**
@@ -115,8 +117,8 @@ const runsAfterApproach = 3;
  */
 const earlyStepsMax = 10;
 /**
- * A threshold counts as reached by stimuli alone if more than this share of the steps that lead to
- * the threshold are stimuli or timeouts.
+ * A threshold, such as a full batch, counts as reached by stimuli alone if more than this share of
+ * the steps that lead to it are stimuli or timeouts.
  */
 const eventShareMin = 0.9;
 /**
@@ -138,8 +140,9 @@ interface Task {
 
 /**
  * Looks beyond the bound of a search, with short random runs that go on from the states in which a
- * number, such as the length of a log, was higher than ever before. It finds growth, bugs behind
- * thresholds, and livelocks in which no state repeats. It proves nothing: see ADR 33.
+ * number, such as the length of a log, was higher than ever before. It finds values that keep
+ * growing, bugs that need a high value (a threshold), and livelocks in which no state repeats. It
+ * proves nothing: see ADR 33.
  *
  * The result is the same each time, and doesn't depend on when the caller pauses.
  */
@@ -165,8 +168,8 @@ export class Climb {
     this.#options = options;
     const { only, eventsMax, isNarrow } = options;
     const properties = only === 'growth' ? {} : model.properties;
-    // Turn aging off. It shifts stored times so that more states become equal, which helps a search
-    // that stores all states, but not the single runs of the climb.
+    // Turn off aging, which shifts stored times so that more states become equal. Aging helps a
+    // search that stores all states, but the climb only takes single runs.
     const ageless = { ...model, ...(model.clocks && { clocks: {} }), properties };
     const stimuli = new SampledStimuli(ageless);
     // The main search already computes the first local steps twice to check that the charts are
@@ -454,8 +457,8 @@ export class Climb {
   }
 
   /**
-   * Searches what happens if no more stimuli and faults occur. It starts from a state after a
-   * threshold, or from the state in which a number is highest.
+   * Searches what happens if no more stimuli and faults occur. The search starts from a state after
+   * a threshold, such as a full batch, or from the state in which a number is highest.
    */
   *#searchQuietlyFarOut(): Pausable<unknown> {
     const { random, regions } = this.#climber;
@@ -537,9 +540,9 @@ export class Climb {
   }
 
   /**
-   * The regions after distant thresholds that a run reaches almost by stimuli and timeouts alone,
-   * such as a batch of 100 requests. Only those that `#overtake` has tried fewer than
-   * `overtakingsMax` times.
+   * The thresholds, such as a batch of 100 requests, that are far from the start and that a run
+   * reaches almost by stimuli and timeouts alone. Each is given by its region, the states that
+   * follow it. Those that `#overtake` has tried `overtakingsMax` times are left out.
    */
   get #regionsToOvertake(): readonly Region[] {
     return this.#farRegions.filter(
@@ -549,8 +552,8 @@ export class Climb {
   }
 
   /**
-   * The regions behind thresholds that are so many steps from the start that no short run reaches
-   * them by chance.
+   * The groups of states (regions) that follow a threshold, such as the 25th retry, which is so
+   * many steps from the start that no short run reaches it by chance.
    */
   get #farRegions(): readonly Region[] {
     const { regions, patience } = this.#climber;
@@ -596,8 +599,8 @@ export class Climb {
   }
 
   /**
-   * The record history of a number that may be a stored duration, and that the climb hasn't yet
-   * tried to raise by letting time pass.
+   * A number that may be a stored duration, and that the climb hasn't yet tried to raise by letting
+   * time pass. It comes with the runs that have raised it so far.
    */
   get #undelayed(): MeasureHistory | undefined {
     const { clocks } = this.runs.system.stateSlots.model;

@@ -15,8 +15,9 @@ interface WalkOptions {
   /** Whether the run continues. It is called after each step. */
   readonly goesOn: (run: LinkedRun) => boolean;
   /**
-   * The region in which the run's states are stored as starting points for later runs. By default,
-   * the region before any threshold.
+   * Where the run's states are stored as starting points for later runs. Each threshold, such as
+   * the 25th retry, has a region for the states after it. By default, they go into the region of
+   * the states before any threshold.
    */
   readonly region?: Region | undefined;
   /**
@@ -27,13 +28,14 @@ interface WalkOptions {
 }
 
 /**
- * No finite run proves "eventually always". So a run that looks for a livelock gives up once the
- * goal has held for this many steps.
+ * A goal such as "eventually always quiet" is never certainly reached in a finite run. So a run
+ * that looks for a livelock gives up once the goal has held for this many steps.
  */
 const quietStepsMax = 2500;
 
 /**
- * A run that looks for a livelock ends if one fair round takes this many steps.
+ * A run that looks for a livelock ends if one fair round takes this many steps. A fair round lasts
+ * until each action that fairness demands has been taken or disabled.
  *
  * The limit also applies to a number that rises only rarely. A run that tries to raise it gets
  * extra steps: twice as many as its previous rise took, but at most twice this limit.
@@ -100,8 +102,9 @@ export class Climber {
     this.histories = new RecordHistories(runs);
     this.regions = new Regions(runs, this.random);
     this.starts = runs.starts();
-    // A region keeps one state for each key, and states that differ only in their numbers usually
-    // share a key. Use each initial state's index as its key instead, so that all of them are kept.
+    // The store of starting states keeps one state for each key, and states that differ only in
+    // their numbers usually share a key. Use each initial state's index as its key instead, so that
+    // all initial states are kept.
     for (const [index, run] of this.starts.entries())
       if (run?.isOutside === false) this.regions.start.add(run, index);
   }
@@ -198,9 +201,9 @@ export class Climber {
         return false;
       const idle = run.length - last.length;
       if (run.wait === undefined) return idle < patience;
-      // If messages pile up, as when retries multiply, each fair round costs more than the last. So
-      // end the run once it has set a new record of fair rounds, and let the caller check the work
-      // against its limit.
+      // If messages pile up, as when retries multiply, steps get ever more costly. So end the run
+      // as soon as it has avoided the liveness goal for longer than any run before, and let the
+      // caller check the work against its limit.
       if (records.length > height && run.wait.backlog > usual) return false;
       const idleMax = failures === 0 ? quietStepsMax : patience + 2 * gap;
       return (

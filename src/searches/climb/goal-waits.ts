@@ -141,8 +141,8 @@ export class RunGoal {
   }
 
   /**
-   * A fair cycle among some states that violates the property, and a path to that cycle from the
-   * first of these states.
+   * Looks among some states for a fair cycle that violates the property. Returns the cycle with a
+   * path to it from the first of these states.
    *
    * @param automatonStates - The states of the automaton before it reads the first state.
    */

@@ -10,8 +10,9 @@ import type { LinkedRun } from './checked-runs.ts';
 import { released } from './run-strategies.ts';
 
 /**
- * The work for each number that stops at a low maximum: `again` to reach that maximum once more
- * with a smaller state, `top` to explore the states there.
+ * The work for each number that stops at a low maximum, such as 12 retries: `again` to look for a
+ * run that reaches the maximum with less data in its state, and `top` to explore the states at the
+ * maximum.
  */
 const workFor = { again: 100_000, top: 500_000 };
 
@@ -21,14 +22,14 @@ const workFor = { again: 100_000, top: 500_000 };
  */
 const stepsPerRecordMax = 100;
 /**
- * The climb next explores the number for which (work so far + `baseWork`) × (length of the run to
- * its highest value) is lowest. Without this term, all unexplored numbers would tie at 0. With it,
- * the shortest run wins.
+ * The next number to explore is the one with the lowest (work so far + `baseWork`) × (length of the
+ * run to its highest value). Without `baseWork`, all unexplored numbers would tie at 0. With
+ * `baseWork`, the one with the shortest run wins.
  */
 const baseWork = 1000;
 /**
- * When `#climbAgain` raises a number with small states, they may have this many times the data of
- * the state in which the number first rose.
+ * `#climbAgain` raises a number a second time, using only small states. A state counts as small if
+ * it has at most this many times the data of the state in which the number first rose.
  */
 const dataGrowthMax = 1.5;
 

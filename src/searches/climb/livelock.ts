@@ -23,8 +23,9 @@ import { released } from './run-strategies.ts';
 const workFor = { wait: 2_500_000, suspects: 1_000_000 };
 
 /**
- * It isn't unusual for a run to take this many fair rounds to reach a liveness goal, even if all
- * earlier runs were faster.
+ * A fair round is a stretch of a run in which each action that fairness demands is taken or
+ * disabled. A run that needs up to this many rounds to reach a liveness goal doesn't count as
+ * unusually slow, even if all earlier runs were faster.
  */
 const usualRounds = 64;
 /**
@@ -139,8 +140,8 @@ export class LivelockSearch {
     }
     const end = runs.unfinished.get(this.goal) ?? (history.isStuck ? undefined : history.top.run);
     const round = end && oneRoundOf(runs, end);
-    // A run from the queue of suspects may have filled a list on purpose, to cross a threshold.
-    // Emptying that list takes long, so don't report a livelock if the run may yet end.
+    // A run that a bound had cut off may have filled a long list, and emptying that list takes many
+    // steps. So if no state has repeated and the run may yet end, don't report a livelock.
     this.found = suspect && !path && round?.livelock!.mayEnd ? undefined : round;
     if (suspect) this.#suspectsWork += history.work;
     this.#roundsMax = Math.max(this.#roundsMax, history.records.length);
@@ -148,8 +149,8 @@ export class LivelockSearch {
   }
 
   /**
-   * Takes the actions of a path again. Their times are ignored, because the path may be from a
-   * search in which times age.
+   * Replays the actions of a path. Timestamps in the actions are ignored, because the path may come
+   * from the aging search, which shifts them.
    */
   #replay({ initial, actions }: ActionPath): LinkedRun | undefined {
     const { runs, strategies, starts } = this.#climber;

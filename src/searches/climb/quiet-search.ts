@@ -43,8 +43,9 @@ const backlogMax = 300;
 export const stimuliMax = 3;
 
 /**
- * Calls {@link searchQuietly} at the end of a run, and after each of a few further stimuli. Once a
- * run has crossed a threshold, most bugs need at most one more request.
+ * Runs a small search without further stimuli and faults ({@link searchQuietly}) from the end of a
+ * run, and again after each of a few stimuli. Once a run has crossed a threshold, such as a full
+ * batch, most bugs need at most one more request.
  *
  * @returns The work of the searches.
  */

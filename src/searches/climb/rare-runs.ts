@@ -45,9 +45,9 @@ export function takeRareRuns(
   const hasLiveness = Object.values(model.properties).some((one) => hasTrait(one, 'hasLasso'));
   let sideEffect: FoundOnPath | undefined;
   while (readWork() < workMax && !isOver()) {
-    // Liveness is judged on a whole run, which is much longer than the few steps that are added to
-    // it here. So only some runs are replayed to judge liveness. Decide that before taking the run:
-    // deciding afterwards would skip the runs that are stuck at once and add no steps.
+    // Judging liveness means replaying the whole run, which costs far more than the few steps that
+    // are added here. So only some runs are replayed. Choose them before taking the steps: choosing
+    // afterwards would skip the runs that are stuck at once and add no steps.
     const isRepeated = hasLiveness && chosen.steps - stepsBefore < runs.stepCount / 2;
     const run = rare.takeRun();
     const suspects = runs.findings.splice(0).map(({ about, end, trace }) => {

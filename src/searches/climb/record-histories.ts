@@ -34,7 +34,7 @@ const recordWork = 100;
 const highRecordsMin = 10;
 /**
  * Multiplies the cost of raising a number, so that the climb prefers lengths, and counters that
- * also fall. Thresholds are mostly about those, and rarely about ids (`otherData`) or copies of a
+ * also fall. Code mostly tests those against limits, and rarely ids (`otherData`) or copies of a
  * number in messages (`copy`).
  */
 const costFactor = { lengthOrCounter: 1, otherData: 3, copy: 16 };
@@ -122,21 +122,25 @@ export class RecordHistory {
   }
 }
 
-/** The record history of one measure, among the runs that have the same disturbance or none. */
+/**
+ * The runs that have raised one number or length (a measure) to new highest values. Runs with
+ * different faults or held-back steps have separate histories.
+ */
 export interface MeasureHistory extends RecordHistory {
   readonly measure: Measure;
   readonly isDisturbed: boolean;
 }
 
 /**
- * The record histories of all measures that have changed. A measure can have one for its value, and
- * one for how often it has fallen in a row, as in a countdown.
+ * For each number or length (measure) that has changed, the runs that have raised it to new highest
+ * values. A measure can have two such histories: one for its value, and one for how often it has
+ * fallen in a row, as in a countdown.
  */
 export class RecordHistories {
   readonly all: MeasureHistory[] = [];
   /**
-   * The measures that have fallen in a run without a fault. Thresholds are more often about such
-   * counters than about ids, which only rise.
+   * The numbers and lengths that have fallen in a run without a fault. Code more often tests such
+   * counters against a limit than ids, which only rise.
    */
   readonly #fallen = new Set<Measure>();
   readonly #runs: CheckedRuns;
@@ -155,8 +159,8 @@ export class RecordHistories {
    * more.
    */
   costOf({ work, records: { length }, failures, measure, isDisturbed }: MeasureHistory): number {
-    // Numbers in messages are mostly copies of numbers in the data. In runs with a disturbance, the
-    // numbers in the items of lists count as copies too.
+    // Numbers in messages are mostly copies of numbers in a chart's data. In runs with a fault or
+    // held-back steps, the numbers in the items of lists count as copies, too.
     const isCopy = measure.source !== 'data' || (isDisturbed && measure.what.includes('[]'));
     const isLengthOrCounter = measure.isLength || this.#fallen.has(measure);
     const ownFactor = isLengthOrCounter ? costFactor.lengthOrCounter : costFactor.otherData;

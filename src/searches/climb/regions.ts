@@ -1,7 +1,8 @@
 /**
- * Groups the states that the climb has seen by the threshold that they follow, and then into
- * *kinds*: states that differ only in their numbers. The climb can then go on from rarely visited
- * kinds.
+ * Groups the states that the climb's random runs have seen, so that later runs can start from
+ * rarely visited ones. A *threshold* is a value at which a chart starts to act differently, such as
+ * the 25th retry. The states after one threshold form a *region*, in which those that differ only
+ * in their numbers are of one *kind*.
  */
 import { absent, PairMap } from '../../engine/explore/pair-map.ts';
 import { eventShape } from '../../engine/system/action.ts';
@@ -71,7 +72,9 @@ export class Region {
    * states.
    */
   approach: LinkedRun | undefined;
-  /** The first run that has crossed the threshold. */
+  /**
+   * The first run that has crossed this region's threshold, such as the first run to fill a batch.
+   */
   entry: LinkedRun | undefined;
   readonly #cells: Cell[] = [];
   readonly #byKind = new Map<number, Cell>();
@@ -137,8 +140,8 @@ const depthMin = 10;
  */
 const weightedDepthMax = 50;
 /**
- * The region of a threshold also gets a state that lies fewer than this many steps before the
- * threshold.
+ * When a run crosses a threshold, such as the 25th retry, later runs also start from a state
+ * shortly before it. That state is fewer than this many steps back.
  */
 const stepsBackMax = 8;
 
@@ -235,9 +238,9 @@ export class Regions {
       if (run.length < (region.approach?.length ?? Infinity)) region.approach = run;
       const after = region.depth < depthMin ? undefined : runs.extend(run, step);
       if (after === undefined || after.isOutside) continue;
-      // Expand the first state after the threshold now, so that its stimuli are cached. If a run
-      // that wants only one stimulus got there first, the cache would lack the others, which
-      // `probe` needs to look for bugs from there.
+      // Expand the first state after the threshold now, so that all its stimuli are cached.
+      // Otherwise a run that asks for only one stimulus could get there first and cache only that
+      // one, and `probe` needs them all to look for bugs.
       if (region.entry === undefined) {
         region.entry = after;
         runs.stepsFrom(after);

@@ -251,8 +251,8 @@ export class RunStrategies {
   }
 
   /**
-   * Extends a run by a given step. If the run is undisturbed and the step is a fault with a budget,
-   * that fault becomes its disturbance.
+   * Extends a run by a given step. If the step is a fault with a budget, and the run has no earlier
+   * fault or held-back step, the fault is recorded as the run's `disturbance`.
    */
   take(run: LinkedRun, step: SystemStep): LinkedRun | undefined {
     if (run.disturbance !== undefined || !this.#usesFaultBudget(run, step))
@@ -269,8 +269,9 @@ export class RunStrategies {
     const runs = this.#runs;
     const isRepair = ({ id }: SystemStep) => runs.system.roleOf(id) === 'repair';
     const all = runs.stepsFrom(run);
-    // Each combination of a fault and held-back steps needs its own record histories, which is
-    // costly. So the only fault that is combined with a held-back message is a duplicate.
+    // The highest values of numbers are tracked separately for each combination of a fault and
+    // held-back steps, which is costly. So the only fault that is combined with a held-back message
+    // is the duplication of a message.
     const isLate = ({ id, action }: SystemStep) =>
       run.disturbance
         ? run.disturbance.fault === 'duplicate' && action.kind === 'deliver'
@@ -333,9 +334,8 @@ export class RunStrategies {
       strategy.isFaultDue = isFault(sudden) && random.fraction() < suddenFaultChance.next;
       return sudden;
     }
-    // If a fair round drags on, take the actions that fairness still demands. The search for a
-    // livelock should give up because the goal was reached, and never because the strategy avoids
-    // these actions.
+    // If actions that fairness demands have been put off for long, take them now. Otherwise the run
+    // could miss its liveness goal only because the strategy avoids these actions.
     const isLate = wait !== undefined && wait.age > crowd + 2 * wait.backlog;
     return (
       (isLate ? among(isOwed) : undefined) ??

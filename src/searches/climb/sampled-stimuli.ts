@@ -102,8 +102,9 @@ export class SampledStimuli {
 }
 
 /**
- * Whether sampling could make a property look violated: an omitted stimulus could lead to the goal,
- * be demanded by fairness, or end a deadlock at a later time.
+ * Whether a property could wrongly look violated if only a sample of the stimuli is offered. An
+ * omitted stimulus could lead to the goal, be demanded by fairness, or end a deadlock at a later
+ * time.
  */
 function needsAllStimuli(property: Property, model: Model): boolean {
   const isFair =

@@ -20,8 +20,8 @@ interface Streak {
   /** How often the streak has taken its stimulus. */
   count: number;
   /**
-   * The work of the streak, including `searchWork`, which is the work of the quiet searches from
-   * its states.
+   * All work spent on this run of repeated stimuli. It includes `searchWork`, the work of the
+   * searches for bugs that start from its states.
    */
   work: number;
   searchWork: number;
@@ -43,13 +43,13 @@ const growthFactor = 1.5;
 /** A streak with more stimuli than this counts as long. Only long streaks are searched for bugs. */
 const shortCountMax = 2 * firstCount;
 /**
- * The work of a streak that began after a fault counts this many times, so undisturbed streaks grow
- * first.
+ * The work of a run of repeated stimuli (a streak) counts this many times if the run began after a
+ * fault, so that streaks without faults are extended first.
  */
 const disturbedCost = 2;
 /**
- * How work is divided between extending a streak and looking for other stimuli to repeat. The
- * looking goes first whenever the streak that is next in line has had more than this many times the
+ * Divides the work between extending runs that repeat one stimulus (streaks) and looking for other
+ * stimuli to repeat. Looking goes first if the next streak has had more than this many times the
  * work of all looking so far.
  */
 const streakWorkPerLookWork = 20;

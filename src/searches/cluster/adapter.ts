@@ -73,8 +73,8 @@ export class ClusterRun {
   constructor(model: Model, options: ClusterOptions & AidedOptions) {
     this.#model = model;
     this.#options = options;
-    // No obsolete messages are dropped: each process could only judge by its own states whether
-    // dropping them matters.
+    // Keep all obsolete messages. Each process of the cluster sees only its own states, so none can
+    // verify that dropping such messages is safe.
     const obsolete = new ObsoleteReduction(model, "a search of several processes can't drop them");
     this.#features = { ...featuresFor(options), obsolete };
     this.#merging = Merging.ofData(options.compareAll);
@@ -97,8 +97,8 @@ export class ClusterRun {
       if (error instanceof Interrupted) return;
       throw error;
     }
-    // Building a trace may compute new local steps. The search is over, so the other processes
-    // needn't compute them too.
+    // Allow this process to compute new local steps on its own again, which building a trace may
+    // need. The search is over, so the other processes needn't compute the same steps.
     this.#system.isFrozen = false;
     const { failure, ending } = this.#search;
     if (failure !== undefined) throw new SpecError(failure.error, this.#traceTo(failure));

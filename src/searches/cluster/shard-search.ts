@@ -155,7 +155,8 @@ export class ShardSearch {
     this.#recent = new RecentStates(system.memory);
     this.#ownerOf = ownersFor(options);
     system.initial(this.#sink);
-    // All processes generate the initial states, so only the first shard counts them.
+    // Every process of the cluster generates the initial states. Only the first process counts
+    // them, so that they aren't counted several times.
     if (link.shard === 0) this.#tally.generated = this.#sink.generated;
     this.#deadlocks = new Deadlocks(system);
     this.#tables = new SharedTables(system);

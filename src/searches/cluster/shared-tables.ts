@@ -16,8 +16,8 @@ interface Waiting {
 /**
  * Keeps the tables of local states and steps equal in all processes of a distributed search. A
  * process that lacks a step writes an `ask` entry to the shared log. All processes compute the
- * missing steps in the order of the log, so they assign the same ids. At other times, the tables
- * are frozen.
+ * missing steps in the order of the log, so they assign the same ids. At other times, no process
+ * may add to its tables.
  */
 export class SharedTables {
   /**

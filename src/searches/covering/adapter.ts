@@ -208,9 +208,9 @@ export class CoveringSearches implements SlicedSearch {
     if (this.#exact.isComplete) return this.#exact;
     const keeping = this.#keeping;
     if (keeping?.isComplete !== true) return undefined;
-    // Keeping delivered messages can lead beyond the constraint although the real protocol never
-    // gets there. Such a proof would only give `holds in bounds`, which is too weak, so it doesn't
-    // count.
+    // The search that keeps delivered messages in flight may reach states outside the constraint
+    // although the real protocol never does. Its result would then be `holds in bounds` where
+    // `holds` is possible, so it doesn't count as a proof.
     const hasRealBounds = keeping.search.constrained === 0 || this.#exact.search.constrained > 0;
     return hasRealBounds && this.#undecided.every((name) => keeping.decides(name))
       ? keeping

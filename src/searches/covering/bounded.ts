@@ -1,6 +1,7 @@
 /**
- * The search `bounded`: decides liveness, deadlocks and traps, which covering can't, in a model
- * whose messages pile up.
+ * The search `bounded`, for a model whose messages pile up. It decides the properties that the
+ * covering search can't: liveness, deadlocks, and `alwaysReachable`, whose violation is a *trap*, a
+ * state from which the goal is out of reach.
  *
  * Proves: that no behavior with at most k copies of each message in flight violates these
  * properties. That is no proof, unless the bound has cut off nothing. If stored times age in
@@ -55,8 +56,9 @@ const higherBoundsWork = { usual: 3_000_000, inDoubt: 30_000_000 };
  */
 const stamped = { copiesMax: 2, work: 3_000_000 };
 /**
- * The most work that a covering search may spend to confirm that a trap is real with any number of
- * copies of messages.
+ * A trap is a state from which the goal of `alwaysReachable` is out of reach. A covering search may
+ * spend this much work to confirm that the goal stays out of reach with any number of copies of
+ * messages.
  */
 const trapWork = 5_000_000;
 /**
@@ -159,7 +161,8 @@ export class BoundedSearch implements SlicedSearch {
       );
       names = names.filter((name) => verdictOf(name) !== 'violated' && verdictOf(name) !== 'holds');
       if (names.length === 0 || (isRefuted && this.#options.keepGoing !== true)) return;
-      // The user's bound is searched whatever it takes.
+      // If the user has set `copiesMax`, the search goes on up to that bound without any limit on
+      // work.
       if (copiesMax !== undefined) continue;
       const isInDoubt =
         names.some((name) => verdictOf(name) === 'unknown') || this.#lacksLocalStates;
@@ -209,9 +212,10 @@ export class BoundedSearch implements SlicedSearch {
     if (lossy === undefined) return undefined;
     const results = cut.map((result) => {
       const other = lossy.find(({ name }) => name === result.name);
-      // The search that loses surplus copies of messages has runs that the search which cuts off
-      // such states lacks. But it can't tell whether a fair run stays within the bound on copies.
-      // So use its result only if that is a violation, or has the same verdict as the other search.
+      // Each bound on copies has two searches: one cuts off states with too many copies, and
+      // `other` loses the surplus copies instead. `other` has more runs, but can't tell whether a
+      // fair run stays within the bound. So use its result only if that is a violation, or if both
+      // searches have the same verdict.
       const isBetter = other?.verdict === 'violated' || other?.verdict === result.verdict;
       return isBetter ? other : result;
     });
@@ -261,9 +265,9 @@ export class BoundedSearch implements SlicedSearch {
   }
 
   /**
-   * Confirms a trap that was found while surplus copies of messages were lost, since the goal may
-   * need these copies. A covering search from the trap decides whether any number of copies can
-   * reach the goal.
+   * Confirms that the goal of `alwaysReachable` is out of reach from a state (a trap). The search
+   * that found the trap has lost surplus copies of messages, which the goal may need. So a covering
+   * search from the trap decides whether any number of copies can reach the goal.
    */
   *#confirmed(result: PropertyResult): Pausable<PropertyResult> {
     const { name, trace } = result;

@@ -199,9 +199,9 @@ export class CoveringRun {
     const open = safetyOf(model).filter(([name]) => !this.unsuited.has(name));
     const constraint = constraintOf(model);
     const checker = new Checker(open.map((entry) => checkOf(system, entry, judges)));
-    // With aging, each tick shifts the stored times into the past. A step invariant has to see a
-    // step without that shift, but control states only have the shifted times. So this search can't
-    // decide properties of steps.
+    // In a model with aging, each tick shifts the stored times into the past. A step invariant has
+    // to see the step without that shift, but this search only stores the shifted times. So it
+    // can't decide properties of steps.
     for (const { index } of system.stateSlots.aging === undefined ? [] : [...checker.open.step]) {
       this.unsuited.set(open[index]![0], 'is about steps, between which times age');
       checker.close(index);
@@ -466,8 +466,9 @@ export class CoveringRun {
       const isTrue = this.#search.controls.some(({ slots }) => test(packedState(system, slots), 0));
       return isBlind() ? undefined : isTrue;
     } catch (error) {
-      // The error may be spurious: the predicate may rely on a message that control states lack, or
-      // the real protocol may never reach this control state.
+      // The predicate's error may be spurious. The predicate may need a message in flight that this
+      // search leaves out of the states it shows to predicates, or the real protocol may never
+      // reach this state.
       if (isBlind() || this.#options.keepsMessages === true) return undefined;
       throw error;
     }

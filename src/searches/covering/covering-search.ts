@@ -239,8 +239,9 @@ export class CoveringSearch {
       }
       this.#add(next);
       this.current = state;
-      // A successor has the same control state and at least these messages. It is in the queue and
-      // can take all the remaining steps, so stop here.
+      // A successor of this state has the same processes' states and at least the same messages in
+      // flight. That successor is queued, and can take every step that is left here, so stop
+      // expanding this state.
       if (!isSaturated && state.isCovered) break;
       if (this.#cost < pauseAt) continue;
       yield;

@@ -36,8 +36,8 @@ import type { AidedOptions } from '../options.ts';
 const decided = { boundMax: 10, factor: 1.5 };
 /**
  * A bound, such as 3 timeouts in a run, may still allow infinitely many states. So once the search
- * has spent the work `workMin` on one bound, a climb gets the fraction `share` of the work to look
- * for a value that keeps growing.
+ * has spent the work `workMin` on one bound, random runs get the fraction `share` of the work to
+ * look for a value that keeps growing.
  */
 const doubted = { workMin: 200_000, share: 0.08 };
 /**
@@ -208,8 +208,8 @@ export class CheapestSearch implements SlicedSearch {
         climb.advance(workOf.slice);
         this.work += workOf.slice;
         // If the user has set no `eventsMax`, stop as soon as some value is confirmed to keep
-        // growing. Whether that value has a maximum is left to the separate climb that the check
-        // runs.
+        // growing. The check has a separate search of random runs (the climb) to find out whether
+        // that value has a maximum.
         if (climb.growth !== undefined && this.#options.eventsMax === undefined) break;
         yield;
       }
@@ -246,8 +246,8 @@ export class CheapestSearch implements SlicedSearch {
 
   /**
    * Removes needless steps from a trace: the search only minimizes the steps that count toward its
-   * bound, such as timeouts. If the model uses aging, the trace is shortened later instead, when it
-   * gets real clock times.
+   * bound, such as timeouts. A trace in which the clock stands still (aging) is shortened later
+   * instead, when it gets real clock times.
    */
   *#shorten(name: string, found: Trace): Pausable<void> {
     if (this.#traces.has(name)) return;

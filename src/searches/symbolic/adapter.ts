@@ -34,7 +34,10 @@ import { PlainRun } from '../plain/plain-run.ts';
  */
 const workPer = { lookup: 0.2, move: 30 };
 
-/** The symbolic search, in slices. By default, it lets the plain search try the first states. */
+/**
+ * The symbolic search, in slices. By default, the plain search runs first for a moment, and
+ * decision diagrams only take over if it hasn't finished by then.
+ */
 export class SymbolicSearch implements SlicedSearch {
   work = 0;
   readonly #run: SymbolicRun;

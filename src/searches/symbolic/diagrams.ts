@@ -129,8 +129,8 @@ export class Diagrams {
   constructor({ bytesMax, cachedMax = 2 ** 23, edgesMin = 2 ** 24, growth = 2 }: DiagramLimits) {
     this.bytesMax = bytesMax;
     this.#growth = growth;
-    // A cached result has 16 bytes and an edge 8. So the cache gets a quarter of the memory, and
-    // garbage an eighth.
+    // A cached result takes 16 bytes, and an edge 8. So these limits give the cache at most a
+    // quarter of the memory, and start collecting garbage once the edges take at most an eighth.
     this.#cachedMax = Math.min(cachedMax, bytesMax / 64);
     this.#edgesMin = Math.min(edgesMin, bytesMax / 64);
     this.#collectAt = this.#edgesMin;

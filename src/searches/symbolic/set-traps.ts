@@ -25,8 +25,8 @@ export interface SetTrapQuestion {
 }
 
 /**
- * Finding the path to one state takes about as long as expanding this many states in the search for
- * the goal.
+ * Finding the path to one state takes about as long as expanding this many states does while
+ * searching from that state for the goal of `alwaysReachable`.
  */
 const pathCost = 100;
 
@@ -47,8 +47,9 @@ export function* findSetTrap(question: SetTrapQuestion): Pausable<TrapFinding> {
 }
 
 /**
- * Checks suspected traps one at a time, by searching beyond the constraint. If a state reaches the
- * goal there, no state that leads to it is a trap either.
+ * Checks suspected traps, which are states that seem unable to reach the goal, one at a time by
+ * searching beyond the constraint. If a state reaches the goal there, no state that leads to it is
+ * a trap either.
  *
  * @param lost - The states that can't reach the goal within the constraint.
  */
@@ -77,8 +78,8 @@ function* findBeyondBounds(question: SetTrapQuestion, lost: number): Pausable<Tr
     return { trace, outcome: part.value };
   }
   // First search for the goal from the states that have a step out of the constraint. If such a
-  // state reaches the goal, that also clears the many states that lead to it. At the first failure,
-  // go on to the loop below, which looks for the nearest trap.
+  // state reaches the goal, so do the many states that lead to it. At the first failure, go on to
+  // the loop below, which looks for the nearest state that can't reach the goal (a trap).
   while (spent() < expansionsMax) {
     const border = diagrams.intersection(left, space.border);
     if (border === none) break;
@@ -92,8 +93,8 @@ function* findBeyondBounds(question: SetTrapQuestion, lost: number): Pausable<Tr
     else if (outcome === 'not found') open = { why: whyUndecided[outcome], suspect: trace };
     else if (left !== none && spent() > limit) open = { why: tooMany };
   }
-  // The nearest suspected trap may have stayed undecided. If a farther state is certainly a trap,
-  // report that one instead.
+  // The search may have given up on the nearest state that seems unable to reach the goal. If a
+  // farther state certainly can't reach the goal, report that state instead.
   return certain === none ? (open ?? {}) : { trace: (yield* nearestIn(question, certain)).trace };
 }
 

@@ -356,9 +356,9 @@ export class SymbolicRun {
     // coverage. Coverage needs only a few more diagram nodes.
     diagrams.bytesMax = Infinity;
     const { error } = space;
-    // A trace is replayed, so it is valid in any case. But the search has merged local states with
-    // equal data, and a proof or an error is only valid if these really behave alike. So finish
-    // comparing them.
+    // The search has merged local states with equal data. A proof or an error is only valid if
+    // these states really behave alike, so finish comparing them. A counterexample or witness needs
+    // no such comparison, because it is replayed.
     const needsMerging = error !== undefined || [...decided.values()].includes(undefined);
     if (needsMerging && ending !== 'complete' && ending !== 'stopped') forms.finish(false);
     if (error !== undefined && !forms.isRefuted) throw error;

@@ -256,8 +256,8 @@ export class Interchangeability {
     try {
       return { process, local, trigger, outcome: there.take(local, trigger) };
     } catch {
-      // The original step threw no error, so the caller reports this as a difference between the
-      // processes.
+      // The step has thrown an error only with the processes swapped. The caller reports the
+      // missing result as a difference between the processes.
       return undefined;
     }
   }

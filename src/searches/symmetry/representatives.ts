@@ -175,9 +175,9 @@ class Representatives implements CanonicalForm {
       this.#charts.verify();
       this.#verified = system.computed;
     }
-    // If this expansion has computed a new step, and the system now packs states into bits
-    // differently than the store, discard the successors and adopt the new packing below. The store
-    // may only switch during such an expansion.
+    // This expansion may have computed a new step that changes how the system packs states into
+    // bits. If so, discard the successors, and switch the store to the new packing below. The store
+    // may only switch during an expansion that computes a new step.
     isValid &&= system.computed === computed || this.isTableNow;
     // Put the processes of each successor into canonical order, but discard the results. This only
     // tests that the results fit into the bits of a stored state, which `represent` later relies

@@ -33,7 +33,7 @@ export interface StepOffer {
    */
   readonly from?: ProcessId;
   readonly sentIn?: number;
-  /** For a timer: the time until it is due. */
+  /** For a timer: the milliseconds until it is due. */
   readonly waitMs?: number;
   /** Whether the step is one of the `failures` that the role of its process declares. */
   readonly isFailure?: boolean | undefined;
@@ -328,8 +328,8 @@ function inRounds(random: RandomChoices): Strategy {
  */
 const milestoneRules = {
   /**
-   * When another process is isolated, the chance that the previously isolated one gets the next
-   * timeout, and so acts on its outdated data.
+   * When the strategy isolates a new process, this is the chance that the process that was isolated
+   * until then gets the next timeout, and so acts on its outdated data.
    */
   comebackChance: 0.8,
   /**

@@ -1,6 +1,6 @@
 /**
- * Lists and checks the steps of all random runs over a compiled system: walks, the climb and the
- * runs of conformance tests.
+ * Lists and checks the steps of all kinds of random runs over a compiled system: random walks, the
+ * runs that try to raise numbers (the climb), and the runs of conformance tests.
  */
 import { Checker, type StateTest } from '../../engine/explore/checks.ts';
 import {
@@ -122,8 +122,8 @@ export class RunStepper {
 const noState = new Int32Array();
 
 /**
- * Compiles the test for the states from which a run may go on. Undefined if the model has no
- * constraint and no horizon.
+ * Compiles the test for the states from which a run may go on. Undefined if the model has neither a
+ * constraint nor a time limit (a horizon).
  */
 export function compileConstraint(system: System): StateTest | undefined {
   const constraint = constraintOf(system.stateSlots.model);

@@ -162,9 +162,9 @@ export function* shortenUntil(
 }
 
 /**
- * Like {@link shortenInSlices}, for a long, repetitive run of the climb, in about a second.
- * Removing one repetition changes the ids in all later ones, so a disabled action is replaced by
- * one that differs only in its ids.
+ * Like {@link shortenInSlices}, but takes about a second, and is made for a long run that repeats
+ * some steps to raise a number. Removing one repetition changes the ids in all later ones, so a
+ * disabled action is replaced by one that differs only in its ids.
  *
  * @internal
  */
@@ -244,8 +244,8 @@ function* withoutTypes(whole: Path, attempt: Attempt, work: Work): Pausable<Path
 }
 
 /**
- * Keeps only the first of equal stimuli that a process gets in a row. A run of the climb repeats
- * many stimuli only to raise a number.
+ * Keeps only the first of equal stimuli that a process gets in a row. A random run may have
+ * repeated a stimulus only to raise a number that the violation doesn't need.
  */
 function* withoutRepeats(whole: Path, attempt: Attempt, work: Work): Pausable<Path> {
   let best = whole;

@@ -21,8 +21,8 @@ export interface WeightRange {
 }
 
 /**
- * The weight of a kind of step in one run. Each run favors other kinds, so that it gets far in one
- * direction.
+ * The weight of a kind of step in one run. Each run favors different kinds, so that it can build up
+ * a long series of similar steps.
  *
  * Source: Groce, Zhang, Eide, Chen & Regehr, "Swarm Testing", ISSTA 2012.
  *

@@ -58,10 +58,14 @@ interface ZoneSearchOptions {
   readonly isHeldBack: boolean;
   /**
    * Whether to run even if zones can't decide the model, only to collect the durations with which
-   * the code compares times, such as the 15 s of a lease. Aging needs these thresholds.
+   * the code compares times, such as the 15 s of a lease. The search that merges old timestamps
+   * (aging) needs these durations.
    */
   readonly learns: boolean;
-  /** The time of the user's horizon. A run that ends later isn't reported. */
+  /**
+   * The time at which the user's time limit (the horizon) stops the clock. A run that ends later
+   * isn't reported.
+   */
   readonly lastTime: number | undefined;
   /**
    * Whether the zone search is the only search left, so that it has to report why it has stopped.
@@ -85,21 +89,23 @@ const manyZones = 10_000;
  */
 const heapBytesMax = 2 ** 29;
 /**
- * If zones can't decide a model, they run for this much work (about microseconds) to collect
- * thresholds for aging.
+ * If zones can't decide a model, they still run for this much work (about microseconds), to collect
+ * the durations with which the code compares times. The search that merges old timestamps (aging)
+ * needs them.
  */
 const thresholdWork = 200_000;
 /**
- * If only a widened zone violates a property, the real violation may need a counter to reach a high
- * value. That is reported if the code compares a counter with at least this constant. The climb
- * reaches lower values with real runs.
+ * A widened zone also has states that no short run reaches. If only such a zone violates a
+ * property, the real violation may need a high counter. The result says so if the code compares a
+ * counter with at least this constant. Lower values need no such note, because random runs reach
+ * them.
  */
 const ceilingMin = 16;
 /**
  * A violation in a widened zone may be a bug that no other search finds, so the search asks for
- * more work while it stays below these limits. `constantsMax` limits the constants with which code
- * compares counters. Many of them mean that a counter is compared with an ordinary number that
- * keeps growing, so the search wouldn't end.
+ * more work while it stays below these limits. `constantsMax` limits how many different constants
+ * the code may compare counters with. If there are many, the code is comparing a counter with an
+ * ordinary number that keeps growing, and the search wouldn't end.
  */
 const suspicion = { constantsMax: 12, discreteStatesMax: 5000, workMax: 6_000_000 };
 

@@ -54,9 +54,9 @@ const smallLimitMax = 16;
 /** A list that has grown this often probably grows forever. */
 const growthsMax = 12;
 /**
- * A list may grow this many more times, for each stimulus or timeout that the budgets allow, before
- * it counts as growing forever. One stimulus may add a request, its retry and its result, for
- * example.
+ * A list counts as growing forever once it has grown too often. That limit rises by this much for
+ * each stimulus or timeout that the budgets allow, because one stimulus may add a request, its
+ * retry and its result, for example.
  */
 const growthsPerWork = 3;
 

@@ -354,8 +354,8 @@ export class DiscreteStateTable {
     const delayOf = (timer: string) => state.timers.find(({ id }) => id === timer)!.delay;
     const order = process.order.toSorted((one, other) => delayOf(one) - delayOf(other));
     const failing = order.length === 0 ? [] : failingTimers(whole, process);
-    // If no fault can stop the heartbeats for a timer, it stays at its full duration, and needs no
-    // variable.
+    // A timer that detects a failure is restarted by each heartbeat. If no fault can stop those
+    // heartbeats, the timer always has its full duration left, and needs no variable.
     const renewed = failing.filter((timer) => isPinned(model, process, timer));
     if (renewed.some((timer) => isSymbol(process.ticks[timer])))
       terms.giveUp('makes a running timer await another process');

@@ -252,7 +252,8 @@ export class ZoneGoals {
   }
 
   /**
-   * Verifies that dropping and summarizing messages hasn't changed what any property sees.
+   * Verifies that no property can tell that the search has dropped undeliverable messages, and has
+   * merged the older copies of a message into one entry (a summary).
    *
    * @throws Unsupported if a property reads such messages, or counts their faults.
    */

@@ -80,7 +80,10 @@ export interface ZoneEffect extends DiscreteParts<SymbolicMessage> {
    * branches of the action's code, which this result doesn't use.
    */
   readonly locals: readonly OwnedStep[];
-  /** If the step takes one copy from a summary of messages, that summary. */
+  /**
+   * If the step takes one message out of a summary, which is one entry for several older copies of
+   * a message, this is that summary.
+   */
   readonly summary: SymbolicMessage | undefined;
   /**
    * Whether the step is a delivery or a timeout without a delay, so that no time can pass before
@@ -107,7 +110,10 @@ export interface ZoneEdge extends Update {
    * know where a second begins. If there are any, the step is possible but not certain.
    */
   readonly guesses: readonly AnsweredTest[];
-  /** Whether the step merges a copy of a message into a summary. */
+  /**
+   * Whether the step merges a copy of a message into a summary, the single entry that stands for
+   * the message's older copies.
+   */
   readonly mergesCopies: boolean;
 }
 
@@ -163,7 +169,10 @@ export class ZoneGraph {
    * time.
    */
   readonly #instantTargets = new Map<number, Set<number>>();
-  /** The discrete states to which each one leads. Only a model with budgets fills this. */
+  /**
+   * For each discrete state (a state without the values of its times and counters), the discrete
+   * states to which its steps lead. Only filled if the model has budgets.
+   */
   readonly #successors = new Map<DiscreteState, Set<DiscreteState>>();
   /**
    * Whether a message or a timer without a delay has occurred. Only then is `#instantTargets`
@@ -319,8 +328,8 @@ export class ZoneGraph {
     const isStart = typeof action === 'number';
     if (!isStart && action.kind === 'reorder' && old.some(({ isSummary }) => isSummary))
       this.#steps.terms.giveUp('lets a request overtake others that have piled up');
-    // A delivery or a loss takes one copy from a summary, whereas a partition or a restart loses
-    // all its copies.
+    // A summary is one entry for several copies of a message. A delivery or a loss takes one of
+    // these copies, whereas a partition or a restart loses them all.
     const takesOne =
       !isStart && 'from' in (action.kind === 'crash' ? (action.during?.action ?? action) : action);
     const summary = takesOne
@@ -334,9 +343,9 @@ export class ZoneGraph {
     return [messages, ...(summary ? [withRestOfSummary(summary, old, messages)] : [])].map(
       (left) => {
         const id = this.effects.length;
-        // A summary stands for finitely many messages, so delivering them one after another can't
-        // stop time forever. That is why `isInstant` is false for a step that leaves the rest of a
-        // summary in flight and adds no message.
+        // A summary is one entry for finitely many copies of a message, so delivering them one
+        // after another can't stop time forever. That is why `isInstant` is false for a step that
+        // leaves the rest of a summary in flight and adds no message.
         const effect: ZoneEffect = {
           id,
           action,

@@ -378,7 +378,8 @@ export class ZoneRun {
    */
   *#walk(stepsMax: number): Generator<ZoneNode, void> {
     const random = this.#random;
-    // Each walk favors other kinds of steps, so that it gets far in one direction.
+    // Each walk gives the kinds of steps different weights, so that it can build up a long series
+    // of similar steps.
     const weights = new Map<string, number>();
     const weightOf = ({ effect: { action, role } }: ZoneEdge) =>
       weights.getOrInsertComputed(
@@ -734,7 +735,7 @@ function workOfGraph({ effects, edgeCount }: ZoneGraph): number {
 }
 
 /**
- * The search has followed all code within the budgets, but they keep it from deciding a liveness
- * property.
+ * Says that a liveness property stays undecided only because budgets have cut off runs. Zones could
+ * represent all the code that ran within the budgets.
  */
 class CutByBudget extends Unsupported {}

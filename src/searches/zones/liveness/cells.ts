@@ -202,8 +202,8 @@ export class CellGraph {
   }
 
   /**
-   * Whether a cell may enable fair actions that its `enabled` doesn't list. A cycle through such a
-   * cell may be unfair in a later round, so it can't serve as a livelock.
+   * Whether a part of a zone (a cell) may enable fair actions that its `enabled` doesn't list. A
+   * cycle through such a cell may be unfair when it is repeated, so it doesn't count as a livelock.
    */
   readonly hasHiddenActions = memoize(({ node, zone }: Cell) =>
     [...this.#expansionOf(node).errors, ...this.#unsureEdgesOf(node)].some(

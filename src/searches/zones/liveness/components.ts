@@ -1,6 +1,7 @@
 /**
- * Looks for the cycles of cells in which a fair run could violate a property forever. If there are
- * none, the property holds.
+ * Looks for the cycles in which a fair run could violate a property forever. If there are none, the
+ * property holds. The graph consists of *cells*: parts of zones in which neither the property's
+ * predicates nor the enabled fair actions change.
  *
  * Source: Emerson & Lei, "Modalities for model checking", 1987, for fairness. Herbreteau,
  * Srivathsan & Walukiewicz, "Efficient emptiness check for timed Büchi automata", 2010, for times

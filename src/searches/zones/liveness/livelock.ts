@@ -1,7 +1,7 @@
 /**
- * Looks for a real livelock in the cycles of cells that may violate a liveness property. It takes
- * steps with concrete times and counters, until one round of a cycle has only added constants to
- * these values. If adding those constants again and again can never disable a step of the round,
+ * Looks for a real livelock along the cycles of zones that may violate a liveness property. It
+ * takes steps with concrete times and counters, until one round of a cycle has only added constants
+ * to these values. If adding those constants again and again can never disable a step of the round,
  * the round can repeat forever.
  */
 import type { Pausable } from '../../../engine/explore/pausable.ts';
@@ -52,8 +52,8 @@ interface WalkPolicy {
  */
 const walkWork = 15_000;
 /**
- * When a run returns to a cell in which it has been before, this many of its latest stays there are
- * tried as the start of a round that repeats forever.
+ * When a run returns to a part of a zone (a cell) that it has visited before, each of its latest
+ * visits there, up to this many, is tried as the start of a cycle that repeats forever.
  */
 const recentVisits = 4;
 
