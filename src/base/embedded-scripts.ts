@@ -1,11 +1,11 @@
 /*
- * Scripts that run in another thread or in a page, as text. So they need no file of the package,
- * even after a user's bundler has moved it. Each is an ordinary source file. A build replaces this
- * module by one that contains the texts.
+ * Provides, as text, the scripts that run in another thread or in a web page. As text, they still
+ * work after a user's bundler has moved the package's files. Each script is an ordinary source
+ * file, and the build replaces this module by one that contains the bundled texts.
  */
 import type * as Esbuild from 'esbuild';
 
-/** Imports of Node's modules would keep the sources from loading in a browser. */
+/** `process` is declared instead of imported, so that this module also loads in a browser. */
 declare const process: {
   getBuiltinModule: (name: 'node:module') => {
     createRequire: (url: string) => ((id: 'esbuild') => typeof Esbuild) & {
@@ -14,7 +14,7 @@ declare const process: {
   };
 };
 
-/** The script of a thread that takes part in the rounds of a search. */
+/** The script of a worker thread in a parallel search. */
 export const roundScript = bundleOnce('../cli/round-thread.ts', 'node');
 
 /** The script of the thread that waits for signals. */
@@ -23,7 +23,9 @@ export const signalScript = bundleOnce('../cli/signal-thread.ts', 'node');
 /** The script of the thread that ends a child process with its parent. */
 export const lifelineScript = bundleOnce('../cli/load/processes/lifeline-thread.ts', 'node');
 
-/** The script of the thread that ends a program's endless step. */
+/**
+ * The script of the watchdog thread, which interrupts a tested program that is stuck in one step.
+ */
 export const watchdogScript = bundleOnce('../testing/programs/watchdog-thread.ts', 'node');
 
 /** The script of a page that plays a run. */
@@ -32,7 +34,7 @@ export const playerScript = bundleOnce('../lab/player.ts', 'browser');
 /** The module that converts a user's machine to a protocol in the lab. */
 export const exportedMachineScript = bundleOnce('../cli/lab/exported-machine.ts', 'neutral');
 
-/** The module that stands for a web worker in a user's code. */
+/** The module that replaces a web worker in a user's code. */
 export const idleWorkerScript = bundleOnce('../cli/load/idle-worker.ts', 'neutral');
 
 /** The format of a script, by where it runs. */

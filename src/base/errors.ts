@@ -135,9 +135,8 @@ export class FaultlineError extends Error {
 
 /**
  * Adds the label of a step to an error about a message of that step. Any other error is returned as
- * it is.
- *
- * @param codes - Those of the errors to change. Default: a wrong request, and a wrong address.
+ * it is. ¶
+ * @param codes - The codes of the errors that get the label. Default: `FL108` and `FL201`.
  */
 export function inStep(
   error: unknown,
@@ -175,21 +174,19 @@ export function unreachable(value: never): never {
 }
 
 /**
- * All keys that something declared may have, in any kind of it: the compiler asks for each. No
- * error suggests an `internal` key.
+ * A table of all valid keys of a declaration, across all members of a union. The compiler reports a
+ * missing key. Error messages never suggest a key that is marked `internal`.
  */
 export type Keys<Declared> = Readonly<
   Record<Declared extends unknown ? keyof Declared : never, true | 'internal'>
 >;
 
 /**
- * Checks that something declared has no key that nobody reads. Types are not checked when a spec is
- * loaded or a test runs: a fault with a slip of the pen in its name would never happen, and
- * everything would hold.
- *
+ * Rejects a declaration that has an unknown key. Types are not checked when a spec is loaded or a
+ * test runs, so a fault with a misspelled name would be ignored, and the check would wrongly pass.
+ * ¶
  * @param where - What has the keys, as the subject of a sentence.
- * @throws FaultlineError `FL108`.
- * @internal
+ * @throws FaultlineError `FL108`. @internal
  */
 export function requireKeys(where: string, declared: object, known: object): void {
   const stranger = Object.keys(declared).find((key) => !Object.hasOwn(known, key));
@@ -203,13 +200,12 @@ export function requireKeys(where: string, declared: object, known: object): voi
 }
 
 /**
- * Checks the kind of something declared, for the same reason as {@link requireKeys}.
- *
+ * Rejects a declared value of the wrong type. Like {@link requireKeys}, it is needed because types
+ * are not checked when a spec is loaded. ¶
  * @param where - What was declared, as the subject of a sentence.
  * @param isRight - By default, whether it is a record.
  * @param example - What to write instead.
- * @throws FaultlineError `FL108`.
- * @internal
+ * @throws FaultlineError `FL108`. @internal
  */
 export function requireKind(
   where: string,
@@ -225,7 +221,7 @@ export function requireKind(
 
 function kindText(value: unknown): string {
   if (Array.isArray(value)) {
-    // Where a list is expected, the mistake is in its items.
+    // Name the types of the items too, because a list may be wrong only in its items.
     const kinds = new Set(value.map(itemKindText));
     return value.length === 0 ? 'an empty list' : `a list of ${[...kinds].join(' and ')}`;
   }

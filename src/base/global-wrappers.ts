@@ -5,8 +5,8 @@ import { memoize } from './maps.ts';
 /** A source of the current time for `Date`. */
 export interface DateClock {
   /**
-   * Whether it applies to the running code. If not, the clock that was set before it applies, or
-   * else the real one.
+   * Whether this clock applies to the code that is running now. If not, `Date` uses the previously
+   * installed clock, or else the real one.
    */
   readonly isOn: () => boolean;
   /** What `Date.now()` gives. */
@@ -17,7 +17,7 @@ export interface DateClock {
 
 interface StandIn {
   readonly Date: DateConstructor;
-  /** The last one whose clock is on applies. */
+  /** The installed clocks, oldest first. `Date` follows the last one that is on. */
   readonly controls: Control[];
 }
 
@@ -27,22 +27,27 @@ interface Control {
   restore: () => void;
 }
 
-/** By the `Date` that it stands for, and by its own. */
+/**
+ * The wrappers that replace `Date`. Each is stored under both the original `Date` and the wrapper
+ * itself.
+ */
 const standIns = new WeakMap<DateConstructor, StandIn>();
 /**
- * Jest loads this module again for each test file. By this key, all copies find the same stand-in.
+ * The key by which all copies of this module find the same `Date` wrapper. Jest loads a new copy
+ * for each test file.
  */
 const standInKey = Symbol.for('faultline.dateStandIn');
 
 /**
- * Makes `Date` follow a clock. Returns a function that ends this. Calls may end in any order.
+ * Makes `Date` follow a clock, and returns a function that removes the clock. Clocks may be removed
+ * in any order.
  *
- * Code tells a date by `value.constructor === Date`, or by a table whose key is `Date`. So the
- * stand-in is also the `constructor` of all dates, and nested calls share one stand-in. That
- * property can't be a getter: Node would print dates as `{}`.
- *
- * @param original - The `Date` to stand in for. The default skips a fake that shares the prototype
- *   of real dates.
+ * Some code recognizes a date by `value.constructor === Date`, or by a table whose key is `Date`.
+ * So the wrapper that replaces `Date` also becomes the `constructor` of all dates, and nested calls
+ * share one wrapper. `constructor` can't be a getter, because Node would then print dates as `{}`.
+ * ¶
+ * @param original - The `Date` to wrap. The default skips a fake that shares the prototype of real
+ *   dates.
  */
 export function controlDate(
   clock: DateClock,
@@ -56,7 +61,7 @@ export function controlDate(
     clock,
     restore: () => {
       prototype.constructor = constructor;
-      // The test may have turned fake timers on or off since.
+      // Restore `Date` only if the test hasn't replaced it again, as fake timers do.
       if (globalThis.Date === standIn) globalThis.Date = previous;
     },
   };
@@ -132,7 +137,10 @@ export function replaceFunction(
 
 /** How a wrapper differs from its original. */
 interface Changes {
-  /** The trap itself, so that a call adds no frame of this module to the stack. */
+  /**
+   * Handles a call. It is used directly as the proxy's `apply` trap, so that this module adds no
+   * frame to stack traces.
+   */
   readonly apply: (target: unknown, self: unknown, given: unknown[]) => unknown;
   readonly construct?: (given: unknown[], type: AnyFunction) => object;
   /** Returns undefined to keep a property of the original. */
@@ -170,7 +178,8 @@ export function wrapInvisibly<Original extends AnyFunction>(
     },
     get: (_, key, receiver): unknown => {
       const value: unknown = get?.(key, receiver) ?? Reflect.get(original, key);
-      // The text of a proxy has no name and no code.
+      // Forward `toString` to the original, because a proxy's own shows neither name nor source
+      // code.
       return key === 'toString' && !Object.hasOwn(original, key) ? toString : value;
     },
     set: (_, key, value, receiver) => Reflect.set(original, key, value, receiver),

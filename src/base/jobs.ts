@@ -1,11 +1,11 @@
 /**
- * How a long computation offers its independent parts to other cores. Only the command line has a
- * pool; the library runs them in turn.
+ * Lets a long computation run its independent parts as jobs on other cores. Only the command line
+ * has a pool of workers; the library runs the jobs one after another.
  */
 
 /**
- * Tells whether some work is no longer wanted. It is asked regularly, so a limit on time can be
- * one.
+ * A cancellation signal for long work. The work polls it regularly, so it can also implement a time
+ * limit.
  */
 export interface Stop {
   readonly aborted: boolean;
@@ -13,34 +13,43 @@ export interface Stop {
 
 /** A part of a computation whose result doesn't depend on when or where it runs. */
 export interface Job<Task, Result, Sent = Result> {
-  /** Names it in the progress. */
+  /** The name of the job in progress reports. */
   readonly name: string;
   /** Tells a worker what to do, as plain data. Without it, the job runs only in this process. */
   readonly task?: Task | undefined;
   /**
-   * Runs it in this process, and returns undefined if it was stopped. Without it, the job runs only
-   * in a worker.
+   * Runs the job in this process, and returns undefined if it was stopped. Without this function,
+   * the job runs only in a worker.
    */
   readonly here?: () => Promise<Result | undefined>;
-  /** Makes the result from what a worker has sent. By default, that is the result. */
+  /** Converts a worker's reply to the job's result. By default, the reply is used unchanged. */
   readonly receive?: (sent: Sent) => Result;
-  /** An estimate of its length, in any unit. The longest jobs start first. */
+  /** The estimated duration of the job, in any unit. The longest jobs start first. */
   readonly length?: number | undefined;
   readonly stop?: Stop | undefined;
 }
 
 /** Runs jobs side by side. */
 export interface JobPool<Task> {
-  /** Resolves to undefined if the job was stopped. Rejects with the error of its `here`. */
+  /**
+   * Runs a job. Resolves to undefined if the job was stopped, and rejects if the job's `here`
+   * function throws.
+   */
   run<Result, Sent = Result>(job: Job<Task, Result, Sent>): Promise<Result | undefined>;
-  /** Lets each worker do a task before its next job, because that job would begin with it. */
+  /** Gives every worker a setup task to run before its next job. */
   prepare(task: Task): void;
 }
 
-/** A result that is asked for once. Without a pool, it is computed only then. */
+/**
+ * A function to call once for the result of a job. Without a pool, the job runs only when this
+ * function is called.
+ */
 export type PendingResult<Result> = () => Promise<Result>;
 
-/** Starts a job if there is a pool. */
+/**
+ * Starts a job in the pool at once. Without a pool, the job runs when the returned function is
+ * called.
+ */
 export function startJob<Task, Result, Sent = Result>(
   pool: JobPool<Task> | undefined,
   job: Job<Task, Result, Sent> & Required<Pick<Job<Task, Result, Sent>, 'here'>>,
@@ -48,15 +57,18 @@ export function startJob<Task, Result, Sent = Result>(
   return pool === undefined ? job.here : startNow(() => pool.run(job));
 }
 
-/** Starts some work. Its error is thrown when the result is asked for. */
+/** Starts some work at once, and returns a function that gives its result or throws its error. */
 export function startNow<Result>(work: PendingResult<Result>): PendingResult<Result> {
   const result = work();
-  // The caller may stop before it gets to this result.
+  // Avoid an unhandled rejection, because the caller may never ask for this result.
   result.catch(() => undefined);
   return () => result;
 }
 
-/** A {@link Stop} for any of several reasons. */
+/**
+ * Makes a {@link Stop} that stops the work once `isOver` returns true or one of `others` says to
+ * stop.
+ */
 export function stopWhen(isOver: () => boolean, ...others: readonly (Stop | undefined)[]): Stop {
   return {
     get aborted() {

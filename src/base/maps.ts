@@ -1,5 +1,6 @@
 /**
- * A function that computes its result once for each object. It forgets the result with the object.
+ * Caches a function's result for each argument object. A result is garbage-collected with its
+ * object.
  */
 /* @__NO_SIDE_EFFECTS__ */
 export function memoize<Key extends object, Value>(

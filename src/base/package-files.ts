@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-// The bundler moves other modules, but keeps this one in its place.
+// Paths here are relative to this module, so the bundler keeps it in place while it moves others.
 
 /** Whether Faultline runs from its TypeScript sources instead of from a build. */
 export const isSource = import.meta.url.endsWith('.ts');
@@ -28,7 +28,10 @@ export const packageFolder = fileURLToPath(
 /** The folder of the build, even if Faultline runs from its sources. */
 export const buildFolder = join(packageFolder, 'dist');
 
-/** The modules that are started or imported by their address. The bundler keeps a file for each. */
+/**
+ * The modules that are loaded by path or URL at runtime, such as workers. The bundler keeps each in
+ * its own file.
+ */
 export const addressedModules = [
   'index',
   'api/for-specs',
@@ -62,8 +65,8 @@ export function modulePath(name: AddressedModule): string {
 }
 
 /**
- * The modules between the user's code and the functions that it calls. The bundler keeps a file for
- * each, which stack traces name.
+ * Matches the modules that intercept calls from the user's code. The bundler keeps each in its own
+ * file, so that its frames can be recognized in stack traces.
  */
 export const watchingModules =
   /[\\/](?:protocol[\\/]without-clock|statechart[\\/]sandbox|load[\\/](?:interference|guard(?:ed-\w+)?))\.[jt]s$/;

@@ -9,13 +9,16 @@ export interface StackFrame {
   readonly file: string;
   readonly line: number;
   readonly column: number;
-  /** Whether the function only awaits the one above it. */
+  /**
+   * Whether this is an `async` frame, whose function awaits the frame above it instead of calling
+   * it.
+   */
   readonly isAsync: boolean;
 }
 
 /**
- * A path may have spaces and parentheses, so it is recognized by its start: `file:`, `/`, `C:\` or
- * `\\server`.
+ * Matches a frame of a stack trace. A path may have spaces and parentheses, so it is recognized by
+ * its start: `file:`, `/`, `C:\` or `\\server`.
  */
 const frameLine =
   /^\s+at (async )?(?:.*? \()??((?:file:|\/|[A-Za-z]:[\\/]|\\\\).*):(\d+):(\d+)\)?$/gm;

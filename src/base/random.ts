@@ -38,8 +38,8 @@ export function drawFraction(order: number, hash: number): number {
 }
 
 /**
- * Draws an exponentially distributed wait for an action: each action has the minimum with a
- * probability proportional to its weight.
+ * Draws an exponentially distributed waiting time for an action. Among several actions, the chance
+ * of having the shortest wait is proportional to `weight`.
  */
 export function drawWait(order: number, hash: number, weight: number): number {
   return -Math.log(drawFraction(order, hash)) / weight;

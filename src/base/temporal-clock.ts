@@ -1,4 +1,4 @@
-// Loads before the user's libraries. It must import nothing that imports a package.
+// This module loads before the user's libraries, so it must not import a package, even indirectly.
 
 /**
  * A function of `Temporal.Now`, and what it returns at a time in milliseconds, given its arguments.
