@@ -2,27 +2,26 @@ import type { LoggedEvent } from '../traces/logs/logged-event.ts';
 import { startProcess, type RunOptions } from './run-process.ts';
 import type { TransportFrame, Transport } from './transport.ts';
 
-/** What a process tells the program that started it. */
+/** A message from a child process to its parent, the program that called `runProtocol`. */
 export type FromChild =
   | { readonly kind: 'ready' }
   | { readonly kind: 'frame'; readonly frame: TransportFrame }
   | { readonly kind: 'event'; readonly event: LoggedEvent }
   | { readonly kind: 'failed'; readonly message: string };
 
-/** What the program that started a process tells it. */
+/** A message from the parent, the program that called `runProtocol`, to a child process. */
 export type ToChild =
   | { readonly kind: 'frame'; readonly frame: TransportFrame }
   /**
-   * Asks the process to take one of the stimuli that are possible at that step. `fraction` selects
-   * it.
+   * Asks the process to take one of its currently possible stimuli. `fraction`, from 0 to 1, is the
+   * position in their list.
    */
   | { readonly kind: 'choice'; readonly fraction: number };
 
 /**
- * Runs a process in this program, which `runProtocol` has started. Its messages go to that program,
- * which delivers them.
- *
- * @returns Never resolves: the program that started this one ends it.
+ * Runs one process of a protocol inside a child process of `runProtocol`. Messages go to the
+ * parent, which delivers them. ¶
+ * @returns Never resolves, because the parent kills the child.
  */
 export async function runChildProcess(
   options: Omit<RunOptions, 'transport' | 'onEvent'>,
@@ -30,7 +29,7 @@ export async function runChildProcess(
   const tell = (message: FromChild) => {
     process.send?.(message);
   };
-  // The program that started this one has ended, even if it was killed.
+  // Exit with the parent. `disconnect` fires even if the parent was killed.
   process.on('disconnect', () => process.exit());
   try {
     const running = await startProcess({

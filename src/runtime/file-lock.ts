@@ -107,8 +107,8 @@ async function lockByPipe(path: string): Promise<Unlock | undefined> {
 
 async function listening(path: string): Promise<Server> {
   const server = createServer((socket) => socket.destroy()).unref();
-  // Without `exclusive`, the workers of Node's cluster module would leave the socket to their
-  // primary.
+  // Without `exclusive`, a worker of Node's cluster module would share a socket that its primary
+  // process owns.
   await once(server.listen({ path, exclusive: true, writableAll: true }), 'listening');
   return server;
 }

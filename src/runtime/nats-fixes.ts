@@ -1,4 +1,7 @@
-/** What to do about the refusals of a NATS server. The first pattern that fits decides. */
+/**
+ * The advice for each error with which a NATS server refuses a request. The first matching pattern
+ * wins.
+ */
 const fixes: readonly (readonly [cause: RegExp, fix: string])[] = [
   [
     /permissions violation/i,
@@ -24,9 +27,8 @@ const fixes: readonly (readonly [cause: RegExp, fix: string])[] = [
 ];
 
 /**
- * The fix for a permission, a limit of an account, or credentials that a NATS server has refused.
- * Undefined for other errors.
- *
+ * The advice for a NATS error about permissions, account limits or credentials. Undefined for other
+ * errors. ¶
  * @param subjects - What the client needs to be allowed, such as `raft.>`.
  */
 export function natsFix({ message }: Error, ...subjects: readonly string[]): string | undefined {

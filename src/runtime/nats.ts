@@ -56,8 +56,8 @@ const silentMsMax = 2500;
 /**
  * Connects processes over a NATS server. While the server is down, messages are lost, and
  * `runProcess` repeats them if the protocol needs them. A process ends with `FL703` when its
- * connection is closed or its subscription is refused. What else the server refuses is a warning,
- * `FL707`.
+ * connection is closed or its subscription is refused. Any other refusal by the server causes the
+ * warning `FL707`.
  */
 export function natsTransport({ connection, subject }: NatsOptions): Transport {
   let subscription: ReturnType<NatsConnection['subscribe']> | undefined;
@@ -92,7 +92,7 @@ export function natsTransport({ connection, subject }: NatsOptions): Transport {
       void (async () => {
         for await (const { error } of connection.status?.() ?? []) {
           if (isStopped) return;
-          // Other users of the connection have other subjects.
+          // Other code may share the connection, so find out which subject the error is about.
           const about = (error as { readonly subject?: string } | undefined)?.subject;
           if (error === undefined || about?.startsWith(`${subject}.`) === false) continue;
           // A refused subscription to this process's subject is reported by the subscription

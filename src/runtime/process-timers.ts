@@ -3,7 +3,10 @@ import type { Deadlines } from './stored-step.ts';
 
 /** The longest delay that `setTimeout` keeps. After a longer one, it fires at once. */
 export const timeoutMsMax = 2 ** 31 - 1;
-/** A timer that has run for this long has its deadline stored, so that it survives a restart. */
+/**
+ * A timer that has run for this many milliseconds has its deadline stored, so that it survives a
+ * restart.
+ */
 const longMs = 1000;
 
 /** A timer of a chart. */
@@ -13,7 +16,10 @@ interface RunningTimer {
    * two actors can share it.
    */
   readonly key: string;
-  /** When the timer expires, in milliseconds since the program started, and since 1970. */
+  /**
+   * When the timer expires: `overAt` in milliseconds since the program started, and `deadline` in
+   * milliseconds since 1970.
+   */
   readonly overAt: number;
   readonly deadline: number;
   timeout: NodeJS.Timeout | undefined;
@@ -23,7 +29,10 @@ interface RunningTimer {
   isOver: boolean;
 }
 
-/** The real timers of one process, by the names that its chart gives them. They keep any delay. */
+/**
+ * The real timers of one process, by the names that its chart gives them. Unlike `setTimeout`, they
+ * support delays of any length.
+ */
 export class ProcessTimers {
   readonly #timers = new Map<string, RunningTimer>();
   readonly #onOver: (name: string) => void;
@@ -42,8 +51,8 @@ export class ProcessTimers {
   }
 
   /**
-   * Gives the timers that start before {@link endRecovery} the deadlines that they had before the
-   * crash.
+   * Sets the deadlines from before a crash. Timers that start before {@link endRecovery} resume
+   * with these deadlines.
    */
   recover(deadlines: Deadlines): void {
     if (this.#onLong !== undefined) this.#before = deadlines;
@@ -71,7 +80,7 @@ export class ProcessTimers {
     }
     this.stop(name);
     const key = `${name} ${id}`;
-    // Earlier versions stored a deadline under the id alone.
+    // A stored deadline may also have the id alone as its key.
     const before = this.#before[key] ?? this.#before[id];
     const leftMs = Math.max(0, Math.min(delayMs, (before ?? Infinity) - Date.now()));
     const timer: RunningTimer = {
@@ -86,7 +95,7 @@ export class ProcessTimers {
     this.#wait(name, timer, longMs);
   }
 
-  /** Stops all timers but these. */
+  /** Stops all timers whose names aren't keys of `names`. */
   keepOnly(names: Readonly<Record<string, unknown>>): void {
     for (const name of this.#timers.keys()) if (!Object.hasOwn(names, name)) this.stop(name);
   }

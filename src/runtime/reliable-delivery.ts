@@ -3,15 +3,15 @@ import type { TransportFrame } from './transport.ts';
 
 type Message = NonNullable<TransportFrame['message']>;
 
-/** The last message that was received from an outbox. */
+/** The last message received from one outbox, which is a sender's numbered sequence of messages. */
 interface LastReceived {
   readonly outbox: string;
   readonly number: number;
 }
 
 /**
- * What has changed since the last record. A process stores it with the steps that sent and received
- * the messages.
+ * The changes to the state of reliable delivery since the last stored record. A process stores them
+ * with the steps that sent and received the messages.
  */
 export interface DeliveryChange {
   readonly outbox: string;
@@ -33,7 +33,7 @@ export interface DeliveryChange {
 export interface WaitingLimit {
   /** The maximum number of messages. */
   readonly messages: number;
-  /** Their maximum size in bytes. */
+  /** The maximum total size of the messages, in bytes. */
   readonly bytes: number;
 }
 
@@ -49,8 +49,8 @@ interface Unacknowledged {
   /** How many messages at the end of the queue aren't stored yet. */
   newCount: number;
   /**
-   * The number of the first message as the storage has it, while a postponed message isn't stored
-   * yet.
+   * The value of `first` in the storage. Set only while `postpone` has moved a message and that
+   * change isn't stored yet.
    */
   storedFirst: number | undefined;
 }
@@ -79,7 +79,7 @@ export class ReliableDelivery {
   readonly #received = new Map<ProcessId, LastReceived[]>();
   /** The outboxes from which something was received since the last record. */
   #newlyReceived = new Map<string, ProcessId>();
-  /** The outboxes that wait for an acknowledgment. */
+  /** The senders' outboxes that this process still has to acknowledge, each with its sender. */
   readonly #toAcknowledge = new Map<string, ProcessId>();
 
   /** @param outbox - A unique name for the messages that this process sends. */
@@ -180,9 +180,8 @@ export class ReliableDelivery {
 
   /**
    * Moves a message that the transport can't carry to the end of its queue, so that it doesn't
-   * block the others.
-   *
-   * @returns Whether it was the first one, and there are others.
+   * block the others. ¶
+   * @returns Whether the message was moved. Only the first of several stored messages can be moved.
    */
   postpone({ to, delivery }: TransportFrame): boolean {
     const queue = this.#sent.get(to);
@@ -208,11 +207,10 @@ export class ReliableDelivery {
   }
 
   /**
-   * Registers a message. It will be acknowledged, also if it was received before: that
-   * acknowledgment may be lost.
-   *
-   * @returns Whether it is the next one of its outbox. If not, it was received before, or an
-   *   earlier one is missing.
+   * Records an incoming message. Even a duplicate will be acknowledged, because the first
+   * acknowledgment may have been lost. ¶
+   * @returns Whether the message is the next in order. If not, it is a duplicate, or an earlier one
+   *   is missing.
    */
   receive({ from, delivery }: TransportFrame): boolean {
     if (delivery?.number === undefined) return false;

@@ -44,7 +44,7 @@ export interface RunOptions extends Pick<ModelChoices, 'size' | 'parameters' | '
   readonly nonce?: string | false;
   /** Delays in milliseconds by name. They replace those of the chart, whose unit may be ticks. */
   readonly delays?: Readonly<Record<string, number | (() => number)>>;
-  /** Changes the delay of each timer when it starts, for example by a random part. */
+  /** Adjusts the delay of each timer when it starts, for example to add jitter. */
   readonly delayOf?: (timer: string, delayMs: number) => number;
   /**
    * The clock of a process in a timed protocol, if `delayOf` changes the pace of its timers.
@@ -62,11 +62,15 @@ export interface RunOptions extends Pick<ModelChoices, 'size' | 'parameters' | '
    */
   readonly waitingMax?: number;
   /**
-   * How much may wait for a process that is down: 100,000 messages and 64 MiB by default. After
-   * that, `send` rejects events that would send it more, and such timers wait.
+   * The limit on messages queued for a receiver that is down: 100,000 messages and 64 MiB by
+   * default. At the limit, `send` rejects events that would add to the queue, and timers that would
+   * do so are postponed.
    */
   readonly undeliveredMax?: Partial<WaitingLimit>;
-  /** Receives what happens: after it is durable, and before its messages are sent. */
+  /**
+   * Called with each event of the process, after its step is stored and before the step's messages
+   * are sent.
+   */
   readonly onEvent?: (event: LoggedEvent) => void;
 }
 
@@ -120,7 +124,10 @@ export function runProcess(options: RunOptions): Promise<RunningProcess> {
   return startProcess(options);
 }
 
-/** Like {@link runProcess}, for a program that also plays the environment. */
+/**
+ * Like {@link runProcess}, but the caller can also make the process take stimuli, which are the
+ * events from its environment.
+ */
 export async function startProcess(
   options: RunOptions,
 ): Promise<RunningProcess & Pick<Running, 'sendChoice'>> {
@@ -175,7 +182,10 @@ class Running implements RunningProcess {
   readonly #timers: ProcessTimers;
   #steps: Step[] = [];
   #isCommitting = false;
-  /** Whether the chart takes a step that this class has caused. */
+  /**
+   * True while this class is making the chart take a step, as opposed to an invoked actor causing
+   * one.
+   */
   #isTaking = false;
   /**
    * The time of the current step in a timed protocol. As in a check, it is the same for the whole
@@ -214,8 +224,8 @@ class Running implements RunningProcess {
     this.#isReliable = loss === undefined && delivery !== 'keeps';
     const undeliveredMax = { ...defaultUndeliveredMax, ...options.undeliveredMax };
     this.#delivery = new ReliableDelivery(randomUUID(), undeliveredMax);
-    // Deadlines only survive a restart if timers may fire at any moment. Other protocols rely on
-    // full delays.
+    // Keep deadlines across a restart only if the model lets timers fire at any moment. Other
+    // protocols rely on a restarted timer waiting its full delay.
     const keepsTime = options.storage !== undefined && model.time.timeouts === 'nondeterministic';
     this.#timers = new ProcessTimers(
       (name) => void this.#enqueue(() => this.#fire(name)).catch(() => undefined),
@@ -269,7 +279,8 @@ class Running implements RunningProcess {
       this.#react({ type: startType }, () =>
         this.#chart.start(recovered === undefined ? input : { ...input, recovered }),
       );
-      // The actors that a chart invokes answer at any time.
+      // Watch for steps that this class didn't cause, because an invoked actor can answer at any
+      // time.
       this.#chart.actor.subscribe({
         next: () => {
           if (!this.#isTaking) this.#enqueue(() => null).catch(() => undefined);
@@ -280,7 +291,7 @@ class Running implements RunningProcess {
       });
       return { kind: 'started', process: this.id, ...(stored && { stored }) };
     };
-    // Both steps are in one record, so no log shows a start without its nonce.
+    // Queue the start and the nonce event together, so that they are stored in one record.
     this.#steps.push({ take: start });
     await this.#enqueue(() => this.#takeNonce());
     this.#timers.endRecovery();
@@ -299,9 +310,9 @@ class Running implements RunningProcess {
   }
 
   /**
-   * Sends one of the stimuli that are possible when the step has its turn, if there are any.
-   *
-   * @param fraction - Its position in their list: at least 0, and less than 1.
+   * Queues a step that sends the chart one of the stimuli that are possible at that point, if there
+   * are any. ¶
+   * @param fraction - The position of the stimulus in their list: at least 0, and less than 1.
    */
   sendChoice(fraction: number): Promise<void> {
     return this.#send(() => {
@@ -360,7 +371,7 @@ class Running implements RunningProcess {
     this.stop().catch(() => undefined);
   }
 
-  /** Reports a problem that doesn't end the process as a warning of Node, which prints it. */
+  /** Emits a Node warning for a problem that doesn't end the process. */
   #report(error: Error): void {
     const nowMs = performance.now();
     if (nowMs - (this.#reportedMs.get(error.message) ?? -Infinity) < reportEveryMs) return;
@@ -411,8 +422,8 @@ class Running implements RunningProcess {
           for (const { failed } of steps) failed?.(this.#stoppedError());
           return;
         }
-        // A message is logged before it can arrive anywhere, so a common log has causes before
-        // effects.
+        // Log the events before sending their messages, so that a log shared by all processes has
+        // causes before effects.
         for (const event of events) {
           this.#options.onEvent?.(record === undefined ? event : { ...event, record });
         }
@@ -445,8 +456,8 @@ class Running implements RunningProcess {
   }
 
   /**
-   * Lets the chart react. Data that it changes in place would be lost at a restart: the error says
-   * so, as `check` does.
+   * Runs the chart's reaction to an event. If the chart mutates its data in place, which a restart
+   * would lose, this throws the same error as `check`.
    */
   #react(event: EventData, react: () => void): void {
     const isFirst = event.type === startType;
@@ -513,7 +524,7 @@ class Running implements RunningProcess {
     const isKnown = this.#model.processes.some(({ id }) => id === from);
     if (this.#isStopped || !isKnown) return;
     this.#heardMs.set(from, performance.now());
-    // The receiver is back, so what waits for it is sent at once.
+    // An acknowledgment shows that the receiver is up again, so resend its queued messages at once.
     if (this.#delivery.acknowledge(frame) && this.#resendMs > resendFirstMs) {
       this.#resendMs = resendFirstMs;
       this.#resendAfter(resendFirstMs);

@@ -24,7 +24,7 @@ export interface ProtocolRunOptions {
   readonly childArguments: (process: ProcessId) => readonly string[];
   /** Receives the events of all processes, causes before effects. */
   readonly onEvent: (event: LoggedEvent) => void;
-  /** Is told when a fault begins and ends. */
+  /** Called when a fault begins, and again when it ends. */
   readonly onChaos: (event: ChaosEvent, isOver: boolean) => void;
   /** Ends the run early. */
   readonly signal?: AbortSignal;
@@ -205,7 +205,8 @@ class ProtocolRun {
 
   #stimulate(): void {
     const all = this.#options.model.processes.flatMap(({ id, stimuli, chooseStimuli }) => {
-      // Only the process knows its local state, and JSON wouldn't carry a Set to it.
+      // Let the process choose the stimulus. The choice depends on its local state, and JSON
+      // couldn't carry a stimulus that contains a Set.
       if (chooseStimuli !== undefined) return { id, fraction: this.#random.fraction() };
       return stimuli.flatMap(({ type }, index) =>
         type === nonceType ? [] : { id, fraction: (index + 0.5) / stimuli.length },

@@ -31,8 +31,8 @@ const recordsMax = 10_000;
 const historyBytesMax = 16 * 1024 * 1024;
 
 /**
- * Writes what the steps of a process change, and replaces the storage before its history becomes
- * long.
+ * Writes the changes of a process's steps to its storage, and compacts the storage before it grows
+ * large.
  */
 export class StepLog {
   readonly #owner: Owner;
@@ -46,7 +46,7 @@ export class StepLog {
   #count = 0;
   /** The number of the last record, counted from the first start of the process. */
   #record = 0;
-  /** What this process has written to a storage without `large`. */
+  /** The number of bytes that this process has written, if the storage has no `large` methods. */
   #writtenBytes = 0;
   #bytesMax = historyBytesMax;
 
@@ -56,8 +56,7 @@ export class StepLog {
   }
 
   /**
-   * Reads everything, and restores the messages that wait.
-   *
+   * Reads all stored records, and restores the unacknowledged messages into `delivery`. ¶
    * @throws FaultlineError `FL702` if the log is that of another process or protocol.
    */
   async open(delivery: ReliableDelivery): Promise<Recovery> {
@@ -135,8 +134,8 @@ export class StepLog {
   }
 
   /**
-   * Rejects a log that belongs to another process or protocol. A log of an earlier version has no
-   * `owner`, so only the process in its events is compared.
+   * Rejects a log that belongs to another process or protocol. If the record has no `owner`, only
+   * the process in its events is compared.
    */
   #requireOwn({ owner, events: [event] }: StoredStep): void {
     const own = this.#owner;
@@ -171,8 +170,8 @@ export class StepLog {
   }
 
   /**
-   * Checks that a new part of the durable data can be stored. If not, it checks the whole data, so
-   * that the error has the full path.
+   * Throws if a changed field of the durable data can't be stored. The error comes from checking
+   * all the data, so that it names the full path.
    */
   #requireStorable(field: string, value: unknown, durable: Context): void {
     const where = `the durable context of ${this.#owner.process}`;

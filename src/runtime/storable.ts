@@ -1,8 +1,8 @@
 import { requireJson } from '../protocol/plain-data.ts';
 
 /**
- * Like `requireJson`, which also writes and keeps the text of each value. A running process needs
- * no text, and its values can be large.
+ * Throws if a value can't be stored as JSON. Unlike `requireJson`, it doesn't serialize and cache
+ * the value, which can be large in a running process.
  */
 export function requireStorable(value: unknown, where: string): void {
   if (isPlainJson(value, 0)) freeze(value);
@@ -24,7 +24,7 @@ function isPlainJson(value: unknown, depth: number): boolean {
     !isArray ||
     (keys.length === value.length && (keys.at(-1) ?? '-1') === String(value.length - 1));
   if (!isDense || Reflect.ownKeys(value).length !== keys.length + Number(isArray)) return false;
-  // The descriptor of a getter has no value.
+  // Read the descriptors, so that a getter isn't called and fails the test.
   return keys.every((key) =>
     isPlainJson(Object.getOwnPropertyDescriptor(value, key)?.value, depth + 1),
   );

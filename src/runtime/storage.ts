@@ -19,7 +19,7 @@ export interface Storage {
   replace(record: unknown): Promise<void>;
   /** Releases the file or connection. */
   close(): Promise<void>;
-  /** Optional methods for records that are larger together than a text or the memory may be. */
+  /** Optional streaming methods, for logs that are too large for one string or for memory. */
   readonly large?: LargeStorage;
 }
 
@@ -54,9 +54,9 @@ export function memoryStorage(): Storage {
 }
 
 /**
- * The first line of a log file. Another version of the format has another number.
+ * The first line of a log file, with the version of the format.
  *
- * Version 1 had all durable data of a process in each record, which version 2 still reads.
+ * Files of version 1, in which each record holds all durable data, can be read too.
  */
 const header = Buffer.from('faultline log 2\n');
 const olderHeader = Buffer.from('faultline log 1\n');
@@ -237,7 +237,7 @@ class FileStorage implements Storage {
       const old = await stat(target).catch(() => undefined);
       const file = await open(beside, 'wx', old?.mode);
       if (old !== undefined) {
-        // Only root may give a file away.
+        // Try to keep the old owner. Only root may change a file's owner, so failure is ignored.
         await file.chown(old.uid, old.gid).catch(() => undefined);
         await file.chmod(old.mode);
       }

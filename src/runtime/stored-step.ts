@@ -13,14 +13,20 @@ export interface StoredStep {
    * in logs of earlier versions.
    */
   readonly owner?: Owner;
-  /** What happened in these steps. A log may miss them, if a crash follows immediately. */
+  /**
+   * The events of these steps. They are stored because a crash right after the write can keep them
+   * out of the run's log.
+   */
   readonly events: readonly LoggedEvent[];
   /** All durable data. */
   readonly durable?: Context;
   /** The durable fields that have changed since the record before. */
   readonly changed?: Readonly<Record<string, FieldChange>>;
   readonly delivery?: DeliveryChange;
-  /** When each long timer is over, in milliseconds since 1970, if one has started or stopped. */
+  /**
+   * The deadline of each long timer, in milliseconds since 1970. Present only if such a timer has
+   * started or stopped.
+   */
   readonly deadlines?: Deadlines;
 }
 
@@ -30,11 +36,12 @@ export interface Owner {
   readonly process: string;
 }
 
-/** The times at which timers are over, by their name and id. */
+/** The times at which timers expire, by their name and id. */
 export type Deadlines = Readonly<Record<string, number>>;
 
 /**
- * The new value of a field. For an array, how many of its first items stay, and those that follow.
+ * A change to a durable field: its new `value` or, for an array, the number of leading items that
+ * are `kept` and the `items` that follow them.
  */
 interface FieldChange {
   /** Absent if the field is gone or undefined, because JSON has no such value. */
@@ -81,12 +88,12 @@ function isChange(before: unknown, { kept, items, value }: FieldChange): boolean
 }
 
 /**
- * The number of items in one record, if all data is written at once. No text may be longer than 512
- * MB.
+ * The maximum number of array items in one record when all data is written at once, because a
+ * string can't exceed 512 MB.
  */
 const itemsMax = 50;
 
-/** Splits a record with all data into several, none of which is too large for a text. */
+/** Splits a record that holds all durable data into several, so that each fits into a string. */
 export function* splitRecord({ record, events, ...whole }: StoredStep): Generator<StoredStep> {
   const { owner, durable = {}, delivery, deadlines } = whole;
   const isLong = (value: unknown): value is readonly unknown[] =>
@@ -115,13 +122,13 @@ export function* splitRecord({ record, events, ...whole }: StoredStep): Generato
       yield { record, events: [], delivery: { outbox, sent, first: {}, received: {} } };
     }
   }
-  // The next start reports the events of the last record.
+  // The events go last, because a restart reports only those of the last record.
   yield { record, events };
 }
 
 /**
- * Repeats the changes of records, one after another. Needs memory for the data only, not for its
- * history.
+ * Rebuilds the state of a process by applying its stored records in order. It keeps only the
+ * current data in memory, not the records.
  */
 export class Recovery {
   /** The durable data. Undefined if there is none. */

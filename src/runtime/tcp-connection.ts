@@ -13,7 +13,10 @@ import type { TransportFrame } from './transport.ts';
  */
 export const greeting = 'faultline 2 ';
 
-/** Who has connected, and to whom. */
+/**
+ * The first line on a connection, which identifies the connecting process and the process that it
+ * wants to reach.
+ */
 export interface Hello {
   readonly from: ProcessId;
   readonly to: ProcessId;
@@ -120,7 +123,8 @@ export class Outgoing {
       return;
     }
     const line = Buffer.from(seal.close(text));
-    // A connection without traffic makes no progress, and that is no sign of a problem.
+    // Start the timeout only when there is data to confirm, because an idle connection is no sign
+    // of a problem.
     if (this.#sentBytes === this.#arrivedBytes) this.#expectNews(socket);
     this.#sentBytes += line.length;
     socket.write(line);
@@ -189,7 +193,7 @@ export class Outgoing {
     });
   }
 
-  /** Replaces the connection if nothing new arrives in time. */
+  /** Restarts the timeout after which a connection without progress is destroyed. */
   #expectNews(socket: Socket): void {
     clearTimeout(this.#silence);
     const silence = setTimeout(() => {

@@ -20,7 +20,10 @@ export interface Delivery {
   readonly number?: number;
   /** The lowest number that the receiver has not acknowledged yet. */
   readonly first?: number;
-  /** Acknowledges all messages up to this number. `outbox` is then the receiver's. */
+  /**
+   * Acknowledges all messages up to this number. In an acknowledgment, `outbox` names the outbox
+   * that those messages came from.
+   */
   readonly acknowledged?: number;
 }
 
@@ -35,12 +38,11 @@ export interface Transport {
    */
   readonly frameBytesMax?: number;
   /**
-   * Starts to receive.
-   *
+   * Starts to receive. ¶
    * @param process - The process that receives.
    * @param receive - Takes each frame. It never throws.
    * @param fail - Ends the process with an error, if the transport can't go on.
-   * @param user - What the process says about itself, and hears about problems.
+   * @param user - The id of the process's protocol, and its callbacks for problems.
    */
   start(
     process: ProcessId,
@@ -56,11 +58,16 @@ export interface Transport {
 
 /** The process that uses a {@link Transport}. */
 export interface TransportUser {
-  /** The id of its protocol. Processes of others can't talk to it. */
+  /**
+   * The id of the process's protocol. Processes of different protocols can't talk to each other.
+   */
   readonly protocol: string;
   /** Reports a problem that doesn't end the process, such as a peer with another secret. */
   readonly report: (error: Error) => void;
-  /** Says that a frame can never reach its receiver, so that others needn't wait for it. */
+  /**
+   * Reports that a frame can never reach its receiver, so that it doesn't block the frames behind
+   * it.
+   */
   readonly refuse: (frame: TransportFrame) => void;
 }
 
@@ -108,7 +115,7 @@ export function memoryNetwork(): MemoryNetwork {
   return network;
 }
 
-/** The frame in a text. Undefined if it has none. */
+/** Parses a frame from JSON. Undefined if the text isn't a frame. */
 export function frameIn(text: string): TransportFrame | undefined {
   try {
     const frame = JSON.parse(text) as Partial<TransportFrame> | null;
