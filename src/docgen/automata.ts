@@ -1,4 +1,4 @@
-/** The automata with which the page of a protocol opens. */
+/** Draws the automaton of each role, for the top of a protocol's page. */
 import { exploredSteps, type ExploredSteps } from '../check/coverage/explored-steps.ts';
 import { optionsIn } from '../protocol/groups.ts';
 import type { Protocol } from '../protocol/protocol.ts';
@@ -21,8 +21,8 @@ export const automataLegend =
 const statesMax = 200_000;
 
 /**
- * Draws the automaton of each role. Undefined if the study knows no steps.
- *
+ * Draws the automaton of each role from the steps that the checks have explored. Undefined if there
+ * are none. ¶
  * @param options - The options of `draw` with which a README has chosen the model.
  */
 export async function automataFigures(
@@ -47,8 +47,8 @@ export async function automataFigures(
 }
 
 /**
- * The steps of the model that some options of `draw` choose. A size whose search has ended isn't
- * searched again.
+ * Explores the steps of the model that command-line options of `faultline draw` select. Reuses
+ * `known` if that size was explored completely.
  */
 export function chosenSteps(
   protocol: Protocol,

@@ -9,12 +9,12 @@ import {
 } from '../engine/functions/function-source.ts';
 
 /**
- * The syntax tree of a bundled spec as text, without its prose: the sentences, citations and looks
- * that no search reads. Specs with equal texts have equal results.
+ * Prints the syntax tree of a bundled spec without its prose: the sentences, citations and drawing
+ * hints (`looks`) that no search reads. Specs with equal output have equal check results.
  *
- * Only its position in a call of Faultline or XState makes a value prose. A `title` in a context is
- * behavior, and so is every doubtful case: a field that the spec reads, an object that has a second
- * use, or code that runs at load time.
+ * A value counts as prose only by its position in a call of Faultline or XState. So a `title` in a
+ * context counts as behavior, and so does every doubtful case: a field that the spec reads, an
+ * object that has a second use, or code that runs at load time.
  */
 export function behaviorOf(code: string): string {
   const bundle = parseBundle(code);
@@ -113,7 +113,10 @@ function parseBundle(code: string): Bundle {
 
 interface FoundProse {
   readonly prose: ReadonlySet<SyntaxNode>;
-  /** The expressions and variable declarations on the way from a call to its prose. */
+  /**
+   * Where the prose is within each expression or variable declaration that a known call's arguments
+   * lead to.
+   */
   readonly layouts: ReadonlyMap<SyntaxNode, Layout>;
 }
 
@@ -239,7 +242,7 @@ function* findDoubtful(
     const parent = tree.parentOf(node)!;
     const key = parent.type === 'MemberExpression' ? keyOf(parent) : undefined;
     if (key === undefined) return parent.type !== 'ExportSpecifier';
-    // A method such as `map` gets the whole list.
+    // Calling a method, such as `map`, counts as using the whole list, including its prose.
     const outer = tree.parentOf(parent)!;
     return (
       ('callee' in outer && outer.callee === parent) ||
@@ -260,7 +263,7 @@ function* findDoubtful(
 
 /**
  * Prints the needed nodes as text. It numbers the variables, because the bundler renames `log` to
- * `log2` as soon as a look declares another `log`.
+ * `log2` as soon as drawing code declares another `log`.
  */
 function printTree(
   { tree, imports, declarations }: Bundle,

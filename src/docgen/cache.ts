@@ -17,13 +17,13 @@ import type { CountedSteps, TrialOutcome } from './study.ts';
 export interface KnownChecks {
   /** See `contentKey`. */
   readonly key: string;
-  /** The file that exports the protocol, relative to the output folder. Older versions lack it. */
+  /** The file that exports the protocol, relative to the output folder. A manifest may lack it. */
   readonly file?: string;
   /** The checks, by name. */
   readonly checks: Readonly<Record<string, CheckJson>>;
   /** The explored steps of the sizes, by the names of their checks. */
   readonly steps: Readonly<Record<string, CountedSteps>>;
-  /** The searches for mutations in sizes. Older versions lack them. */
+  /** Whether each size catches each mutation that was tried in it. */
   readonly trials?: Readonly<Record<string, TrialOutcome>>;
   /** The record of the page that was last generated from these checks. */
   readonly pages?: WrittenPages | undefined;
@@ -143,8 +143,8 @@ export async function contentKey(path: string, versions: readonly string[]): Pro
     platform: 'node',
     // Use the files of a package that Node runs, not those that it has for bundlers.
     conditions: [],
-    // Their versions identify Faultline and XState. A user's package may change without a new
-    // version.
+    // Leave out Faultline and XState, because their versions identify them. A user's package may
+    // change without a new version.
     external: ['#faultline', '#faultline/internal', 'xstate'],
     loader: { '.node': 'binary', '.wasm': 'binary' },
     plugins: [leaveOutChecker, leaveOutMissing],
@@ -200,7 +200,10 @@ const leaveOutMissing: Plugin = {
   },
 };
 
-/** The folders that only present results. All other code can change them. */
+/**
+ * The source folders that can't change the result of a check, and so are left out of the checker's
+ * hash.
+ */
 const leaves = new Set(['cli', 'docgen', 'testing', 'runtime', 'lab']);
 
 /**

@@ -11,13 +11,13 @@ import type { CheckJson } from '../report/formats/check-json.ts';
 export type CatchingSizes = Readonly<Record<string, string | null>>;
 
 /**
- * The model of a size with one bug, and with only the property that the bug should violate.
+ * Builds the model of a size with one mutation, and with only the property that the mutation should
+ * violate.
  *
- * `modelOf` would fill in the mutation's parameters wherever the size relies on a default, and so
- * check another model than the one that was verified. For the same reason, a bug in a chart or its
- * durable data must show with the size's network, faults and time. A mutation that changes nothing
- * else keeps its own: it drops an assumption.
- *
+ * The mutation's own parameters are ignored, so that the model matches the size that was verified.
+ * A mutation of a chart or its durable data also uses the size's network, faults and time. A
+ * mutation that changes only the network, faults or time keeps those changes, because they are its
+ * bug. ¶
  * @param size - Undefined for the default parameters.
  * @returns Undefined if the size doesn't ask for the property, or lacks a part that the mutation
  *   changes.
@@ -49,8 +49,8 @@ export function asking(protocol: Protocol, name: string): Protocol {
 }
 
 /**
- * Sorts sizes by how many of a mutation's parameters they fall short of, and then by their number
- * of states.
+ * Sorts sizes so that the likeliest to catch a mutation comes first: by how many parameters are
+ * below the values that the mutation declares, and then by the number of states.
  */
 export function likeliestFirst<Size extends Pick<CheckJson, 'size' | 'distinctStates'>>(
   protocol: Protocol,
@@ -94,8 +94,8 @@ export function sizesCatching({ mutations }: Protocol, property: string, found: 
 }
 
 /**
- * The mutations that put a bug into a protocol to violate a property. One that only sets parameters
- * is just another model.
+ * The names of the mutations that should violate a property. Mutations that only set parameters are
+ * left out, because they add no bug.
  */
 export function bugsAgainst({ mutations }: Protocol, property: string): readonly string[] {
   return Object.entries(mutations).flatMap(([name, mutation]) => {
@@ -104,7 +104,7 @@ export function bugsAgainst({ mutations }: Protocol, property: string): readonly
   });
 }
 
-/** Whether a model includes the size that catches a mutation. */
+/** Whether a model is at least as large as the size that catches a mutation. */
 export function includesCatchingSize(model: Model, mutation: string, caughtIn: CatchingSizes) {
   const { protocol } = model;
   const size = caughtIn[mutation];
@@ -116,8 +116,8 @@ export function includesCatchingSize(model: Model, mutation: string, caughtIn: C
 }
 
 /**
- * Whether a model includes the one that a mutation declares. A bug may need its own network, faults
- * or time, which no size has.
+ * Whether a model is at least as large as the one that a mutation declares. False if the mutation
+ * changes a role and also needs its own network, faults or time.
  */
 export function includesDeclaredModel(model: Model, mutation: string): boolean {
   const declared = model.protocol.mutations[mutation]!;
@@ -126,8 +126,8 @@ export function includesDeclaredModel(model: Model, mutation: string): boolean {
 }
 
 /**
- * Whether a model has at least the numbers and the faults of another one, and the same switches. It
- * may add options.
+ * Whether `model` is at least as large as `other`: no integer parameter or fault budget is lower,
+ * and it has every option that `other` turns on.
  */
 export function includesModel(model: Model, other: Model): boolean {
   const hasParameters = Object.entries(model.protocol.parameters).every(([name, parameter]) => {

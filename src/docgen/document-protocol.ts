@@ -61,8 +61,8 @@ export interface DocumentOptions extends Omit<StudyOptions, 'known' | 'recorded'
   /** Whether to write the files. Otherwise they are only compared. */
   readonly writes: boolean;
   /**
-   * Encloses each access to the output folder, which the command has to let past its guard.
-   * @internal
+   * Wraps each access to the output folder, so that the command's guard against file access allows
+   * it. @internal
    */
   readonly onDisk?: <Result>(access: () => Result) => Result;
   /**
@@ -83,7 +83,10 @@ export interface DocumentResult {
   readonly checked: number;
   readonly known: number;
   readonly interrupted: boolean;
-  /** The checks that were cut off, or that didn't come out as the spec expects, as sentences. */
+  /**
+   * Sentences that name the checks that were cut off, or whose results differ from what the spec
+   * expects.
+   */
   readonly gaps: readonly string[];
   /** Why a single machine can't be checked. Its page then has only its chart. */
   readonly unchecked?: FaultlineError;
@@ -169,7 +172,8 @@ export async function documentProtocol(options: DocumentOptions): Promise<Docume
 /** Everything that limits the searches, for the key of their results. */
 function limitsOf(options: DocumentOptions, recorded: Found['recorded']): readonly string[] {
   const limits = `at most ${options.statesMax} states, ${options.mutationStatesMax} of a mutation${options.search === 'auto' ? ', then in turns' : ''}`;
-  // How far a recorded size is searched depends on the sizes before it.
+  // Include the selected sizes, because the search depth for a size with recorded results depends
+  // on which sizes precede it.
   const records =
     recorded === undefined ? [] : [JSON.stringify([recorded, options.selection?.sizes])];
   return [limits, ...records];

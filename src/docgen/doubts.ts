@@ -5,24 +5,27 @@ import { doubtText, type WordedDoubt } from '../report/text/doubts.ts';
 import { offeredVerdictText, optionsText } from '../report/text/offer-text.ts';
 import { checkCommandLine, code, codeBlock, codes, joined, plain, type Part } from './markdown.ts';
 
-/** A doubt, with the properties that it qualifies. Without any, it qualifies the whole check. */
+/**
+ * A warning that weakens a verdict, with the properties that it applies to. Without any, it applies
+ * to the whole check.
+ */
 export interface PageDoubt extends WordedDoubt {
   readonly properties?: readonly string[];
 }
 
-/** A check as the pages keep it. */
+/** The JSON result of a check, with the extra fields that pages need. */
 export interface PageCheck extends CheckJson {
   readonly doubts?: readonly PageDoubt[];
   /** If the check has chosen its own bound: what it has covered, and why that is no proof. */
   readonly offered?: { readonly text: string; readonly isRaised: boolean };
 }
 
-/** The doubts of the check of a size. */
+/** A size, with the warnings that weaken the verdict of its check. */
 export type SizeDoubts = Pick<PageCheck, 'size' | 'doubts'>;
 
 /**
- * Adds what qualifies the verdict of a check: the properties of each doubt, and the bound that the
- * check has chosen.
+ * Adds two things to a check's JSON: the properties that each warning applies to, and the bound
+ * that the check has chosen itself.
  */
 export function withQualified(json: CheckJson, explained: ExplainedCheck): PageCheck {
   const { doubts, offer } = explained;
@@ -57,7 +60,7 @@ export function offerParts(checks: readonly PageCheck[]): readonly Part[] {
   });
 }
 
-/** Adds to each worded doubt the properties that its records name. */
+/** Adds to each warning about a verdict the names of the properties that it applies to. */
 export function qualifiedDoubts(
   worded: readonly WordedDoubt[],
   doubts: readonly Doubt[],
@@ -72,12 +75,15 @@ export function qualifiedDoubts(
   }));
 }
 
-/** Whether a doubt says that a property may have been unable to fail. */
+/** Whether a warning says that a property may hold vacuously. */
 export function isVacuity({ kind, properties = [] }: PageDoubt, property: string): boolean {
   return kind === 'vacuous' && properties.includes(property);
 }
 
-/** Each of the wanted doubts once, as Markdown. Its sizes are named unless all have it. */
+/**
+ * Formats the selected warnings about verdicts as Markdown, without duplicates. Each names the
+ * sizes that it applies to, unless it applies to all.
+ */
 export function doubtTexts(
   sizes: readonly SizeDoubts[],
   isWanted: (doubt: PageDoubt) => boolean = () => true,
@@ -92,7 +98,7 @@ export function doubtTexts(
   );
 }
 
-/** A list of doubts under a title. Undefined if there are none. */
+/** A Markdown list of warnings about verdicts, under a title. Undefined if there are none. */
 export function doubtList(texts: readonly string[]): Part {
   if (texts.length === 0) return undefined;
   return joined('**The checks leave these doubts:**', texts.map((text) => `- ${text}`).join('\n'));

@@ -1,6 +1,6 @@
-// Earlier versions recorded no hashes for the pages of machines. Their files have other marks, so
-// nothing here applies to a file of this version. No test can prove that such a file is unedited,
-// so it also gets a backup.
+// Recognizes generated pages of machines that have no hash in the manifest, by their older first
+// lines. Without a hash, such a file can't be proved unedited, so it is backed up before it is
+// replaced.
 import { unescape } from 'node:querystring';
 
 /** The first line of a page of an earlier version. */
@@ -9,7 +9,10 @@ export const earlierPageMark =
 
 const earlierPictureMark = '<!-- Written by `faultline docs`. -->';
 
-/** The first line of a page that has a hash, from before pages compiled as MDX. */
+/**
+ * The first line of a generated page in the older form of an HTML comment. Such a page has a hash
+ * in the manifest.
+ */
 export const commentPageMark =
   '<!-- Written by `faultline docs`, which does not update this page once you edit it. -->';
 
@@ -24,11 +27,10 @@ export function withEarlierMarks(text: string): string {
 
 /**
  * Whether a file has the form in which an earlier version wrote it, without any text that a user
- * may have added.
- *
+ * may have added. ¶
  * @param path - In the output folder.
- * @param texts - What is to replace it, if anything; and the present index, which repeats the
- *   descriptions of machines.
+ * @param texts - `next` is the file's new content, if any. `index` is the existing index page,
+ *   which repeats the descriptions of machines.
  */
 export function isEarlierOutput(
   path: string,
@@ -43,7 +45,8 @@ export function isEarlierOutput(
   const known = new Set(withEarlierMarks(next ?? '').split('\n'));
   return (
     mark === earlierPageMark &&
-    // A copy under another name shows the pictures of the original.
+    // Require the pictures to be in the page's own folder. Otherwise, the page is a user's renamed
+    // copy.
     picturesIn(present).every((picture) => picture.startsWith(path.replace(/\.md$/, '/'))) &&
     lines.filter((line) => line.startsWith('# ')).length === 1 &&
     lines.every(

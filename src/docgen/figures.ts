@@ -133,15 +133,16 @@ export async function makeFigures(
 }
 
 /**
- * Whether some Markdown has a picture from {@link traceFigure} of a run that a property is about.
+ * Whether some Markdown contains a picture that {@link traceFigure} has drawn of a counterexample
+ * or witness.
  */
 export function showsCounterexample(markdown: string): boolean {
   return markdown.includes('![A trace: ');
 }
 
 /**
- * Draws a textbook run as a slide, and any other trace as a space-time diagram, in several pictures
- * if it is long.
+ * Draws a run that the spec declares as its textbook example as one slide. Draws any other trace as
+ * a space-time diagram, in several pictures if it is long.
  */
 export function traceFigure(
   trace: Trace,
@@ -175,11 +176,10 @@ export async function chartFigure(
 }
 
 /**
- * Draws a machine without those that it runs, and returns the Markdown that shows it and its closed
- * states.
- *
- * @param names - The name of its first picture, and those that are taken, to which this adds the
- *   others.
+ * Draws a machine without its child machines. Returns Markdown that shows the chart and the
+ * pictures of its collapsed states. ¶
+ * @param names - The name of the first picture, and the set of names in use, to which new names are
+ *   added.
  */
 export async function machineFigure(
   outline: ChartOutline,
@@ -209,7 +209,7 @@ function tracesOf(protocol: Protocol): (file: TraceFile) => Trace {
 
 /** A chart on a page: its picture, and the pictures of its collapsed states and child machines. */
 export interface ChartFigure {
-  /** The picture and those of its closed states, as Markdown. */
+  /** The picture and those of its collapsed states, as Markdown. */
   readonly shown: string;
   readonly others: readonly ChartFigurePart[];
 }
@@ -279,7 +279,7 @@ function linkedPages(
     if (index === 0) return file;
     const parts = [file, chart === pages[0]!.chart ? undefined : chart, inside];
     const name = fileName(parts.filter((part) => part !== undefined).join('.'));
-    // File systems allow 255 bytes.
+    // Shorten the name, because file systems allow only 255 bytes.
     const free = freeName(name.slice(0, 200), taken);
     taken.add(free);
     return free;
@@ -293,7 +293,9 @@ function linkedPages(
   });
 }
 
-/** A file name that differs from others on every file system. */
+/**
+ * Makes a file name that differs from those in `taken`, even on a file system that ignores case.
+ */
 export function freeName(name: string, taken: ReadonlySet<string>): string {
   const isTaken = [...taken].some((other) => other.toLowerCase() === name.toLowerCase());
   return isTaken ? freeName(`${name}-`, taken) : name;

@@ -65,8 +65,8 @@ const searchedMax = 5_000;
 const shownStepsMax = 100;
 
 /**
- * The witness of the first `reachable` property that has one with steps, but without faults and
- * harm.
+ * The first witness of a `reachable` property that has at least one step, no faults and no harmful
+ * violation.
  */
 function findWitness(
   protocol: Protocol,
@@ -136,8 +136,8 @@ function searchGoodRun(model: Model, statesMax: number): GoodRun | undefined {
 }
 
 /**
- * Whether a run may end in a state: as the `deadlockFree` properties say, or else as one would by
- * default.
+ * Makes a test for whether a run may end in a state. It uses the model's `deadlockFree` properties,
+ * or their default rule if there are none.
  */
 function testProperEnd({ properties }: Model): (view: View) => boolean {
   const declared = Object.values(properties).filter((each) => hasTrait(each, 'readsDeadlocks'));
@@ -146,8 +146,9 @@ function testProperEnd({ properties }: Model): (view: View) => boolean {
 }
 
 /**
- * The nearest end that completes the declared main paths. Without any, the nearest end if all have
- * the same chart states.
+ * Chooses the nearest final state in which every chart has reached the end of its declared main
+ * path. If no chart declares one, chooses the nearest final state, provided that all have the same
+ * chart states.
  */
 function chooseEnd(stepper: ModelStepper, ends: readonly Visited[], isComplete: boolean) {
   const goals = stepper.model.processes.map(({ chart }) => chartOutline(chart).mainPath?.at(-1));

@@ -1,6 +1,6 @@
 /**
- * Decides what the checks of a study say about each property: a guarantee, a violation, or why
- * there is neither.
+ * Classifies each property from the checks of a protocol: as a guarantee, as violated, or with the
+ * reason why it is neither.
  */
 import { coreOf, optionsIn, type Core } from '../protocol/groups.ts';
 import { modelOf, type Model } from '../protocol/model.ts';
@@ -29,22 +29,23 @@ interface Stated {
    * if there is none.
    */
   readonly condition: string;
-  /** The doubts that qualify the verdict, as Markdown. */
+  /** The warnings that weaken the verdict, as Markdown. */
   readonly doubts: readonly string[];
 }
 
-/** A property that holds in a model that can put it to the test. */
+/** A property that holds in a model that is large enough for a bug to violate it. */
 export interface Guarantee extends Stated, Checked {
   readonly kind: 'guarantee';
   readonly assumesFairness: boolean;
   /**
-   * Whether a mutation shows that the model is large enough. If not, the property has no mutation.
+   * Whether a mutation confirms that the model is large enough to show a bug. False if the property
+   * has no mutation.
    */
   readonly hasMutation: boolean;
   readonly isCore: boolean;
   /**
-   * If only sizes with options have verified this property of the core: the parameters of these
-   * options.
+   * The parameters of the optional features that were on in every size that verified this property.
+   * Empty unless the property belongs to the protocol's core.
    */
   readonly options: readonly string[];
   /**
@@ -72,9 +73,9 @@ interface Checked {
 }
 
 /**
- * The standing of each property that some size checks, the main guarantees first. A violation that
- * the spec expects, even in a model that the study doesn't cover, gives a guarantee a condition.
- * Any other violation takes it back.
+ * Classifies each property that some size checks, the main guarantees first. If the spec expects a
+ * violation in some model, checked or not, the guarantee gets a condition. An unexpected violation
+ * means that there is no guarantee.
  */
 export function standingsOf(protocol: Protocol, study: Study): readonly PropertyStanding[] {
   const { promises = [], properties } = protocol;
@@ -215,9 +216,9 @@ function addsRivals(larger: Model, model: Model): boolean {
 }
 
 /**
- * Orders models from the weakest to the strongest: the size that the protocol advises as `stronger`
- * is last. Before that, a model with options counts as weaker, because it is a variant. Then
- * processes count, and then states.
+ * Orders models from the weakest evidence to the strongest. The size that the protocol recommends
+ * as `stronger` wins, then a model without optional features, then the one with more processes, and
+ * then the one with more states.
  */
 function compareModels(one: Checked, other: Checked, { protocol, core }: Evidence): number {
   const advised = protocol.limitsFor?.(modelOf(protocol).parameters)?.stronger ?? null;

@@ -85,7 +85,7 @@ function proseByQuestion(prose: string) {
   const working = firstFailing < 0 ? others : others.slice(0, firstFailing);
   return {
     purpose: purpose.trim(),
-    /** The author's own sections with the title of a question, without that title. */
+    /** Returns the author's own sections whose heading is this question, without the heading. */
     answerTo: (question: string) =>
       joined(
         ...sections
@@ -115,7 +115,8 @@ function asSubsection(section: string): string {
 }
 
 /**
- * The section of an introduction about the spec instead of the protocol. It belongs to the report.
+ * Matches the section "What is modeled", which describes the spec instead of the protocol, and so
+ * moves to the report page.
  */
 const modeled = /^## What is modeled\n[^]*?(?=\n## |$(?![^]))/m;
 

@@ -40,7 +40,10 @@ export interface MachinePage {
   readonly source?: string | undefined;
   /** The path of any file of the project, relative to the page. */
   readonly pathTo?: TableLinks['pathTo'];
-  /** The function that makes the machine, if it wasn't called by its own program. */
+  /**
+   * The name of the factory function that makes the machine, if Faultline had to call it because
+   * the user's program doesn't.
+   */
   readonly madeBy?: string | undefined;
   /** The names of the other pages, by the keys of their machines. */
   readonly others?: ReadonlyMap<string, string> | undefined;

@@ -60,7 +60,7 @@ export function machineTables(
 const notKnown = 'not known';
 const unknownType = /^Not known\.$|\| not known \||`: not known/;
 
-/** The guard or the actions at a place in a machine, for a cell. */
+/** Returns the guard or the actions at a place in a machine, as the text of a table cell. */
 type CodeAt = (place: string) => string;
 
 function codePartText({ label, hidden }: CodePart, pathTo: TableLinks['pathTo']): string {
@@ -91,7 +91,7 @@ export function aboutMachine({ outline, notes }: MachineDescription): string {
   );
 }
 
-/** An author's text on one line, in which only code in backticks is markup. */
+/** Formats an author's text on one line, and escapes all Markdown except code in backticks. */
 export function prose(text: string): string {
   return text
     .split(/`([^`]+)`/)
@@ -124,7 +124,7 @@ function statesTable({ outline: { states }, notes }: MachineDescription, codeAt:
     ]);
   const rows = states.flatMap((state) => {
     const { path, kind, tags, description } = state;
-    // The description of the whole machine is above its picture.
+    // The root's row omits its description, which is already printed above the picture.
     if (path === '') {
       if (kind === 'parallel') return [['the whole machine (parallel)', '', doings(state)]];
       return doings(state) === '' ? [] : [['the whole machine', '', doings(state)]];
@@ -212,8 +212,8 @@ function targetText(arrow: OutlineArrow, machine: MachineDescription): string {
 }
 
 /**
- * Whether a transition does nothing but keep an event from the states around its own:
- * `quit: undefined`.
+ * Whether a transition only keeps an event from reaching the ancestor states, as `quit: undefined`
+ * does.
  */
 function isBlocking(arrow: OutlineArrow, { code: parts, outline }: MachineDescription): boolean {
   const { name, kind, source, targets } = arrow;
@@ -226,7 +226,7 @@ function isBlocking(arrow: OutlineArrow, { code: parts, outline }: MachineDescri
         other.source === path && other.kind === 'event' && matches(other.trigger, arrow.trigger),
     ),
   );
-  // A state in another region would still pass the event on.
+  // Inside a parallel state, another region would still pass the event on to the ancestor.
   return handler >= 0 && around.slice(handler).every((state) => state.kind !== 'parallel');
 }
 

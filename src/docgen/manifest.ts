@@ -43,7 +43,7 @@ export class Manifest {
     this.#path = join(folder, name);
     this.#format = name === docsManifest ? 'faultline-docs' : 'faultline-files';
     const json = this.#parsed();
-    // Before there was a list of files, only the pages of protocols had hashes.
+    // Also read the hashes that a manifest without a list of files stores with each protocol.
     const earlier = Object.values(json?.protocols ?? {}).flatMap(({ pages }) =>
       Object.entries(pages?.files ?? {}).map(([path, hash]) => [path, [hash]] as const),
     );
@@ -75,7 +75,7 @@ export class Manifest {
   }
 }
 
-/** The error for files of the user's at the paths of generated ones. */
+/** The error for user files that generated files would overwrite. */
 export function inTheWay(paths: readonly string[]): FaultlineError {
   const names = paths.map((path) => `"${path}"`).join(', ');
   const [is, it] = paths.length === 1 ? ['is', 'it'] : ['are', 'them'];

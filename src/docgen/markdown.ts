@@ -79,13 +79,13 @@ export function codes(texts: readonly string[]): string {
 
 /** Escapes text, so that none of it is markup. */
 export function plain(text: string): string {
-  // VitePress computes {{ expressions }} in its HTML, where no escape is left.
+  // Backslash escapes don't stop VitePress from evaluating {{ expressions }}, but `v-pre` does.
   return escaped(text).replaceAll('\\{\\{', '<span v-pre>$&</span>');
 }
 
 /**
- * Escapes text for HTML within Markdown. An entity never begins an {{ expression }}, or the markup
- * that MDX reads there.
+ * Escapes text for HTML within Markdown. It uses entities, which neither VitePress nor MDX reads as
+ * markup.
  */
 function htmlText(text: string): string {
   return text.replace(/[&<>{}"`*\n]/g, (sign) => `&#${sign.charCodeAt(0)};`);
@@ -115,7 +115,7 @@ export function sentence(says: string): string {
 /** Formats a code block. */
 export function codeBlock(language: string, lines: readonly string[]): string {
   const text = lines.join('\n');
-  // VitePress includes files even in a code block, but HTML can hide the command.
+  // VitePress expands its include directives even in a code block, so write escaped HTML instead.
   if (text.includes('<!--')) return `<pre v-pre>${htmlText(text)}</pre>`;
   const fence = '`'.repeat(
     Math.max(2, ...[...text.matchAll(/`+/g)].map(([run]) => run.length)) + 1,
@@ -160,7 +160,7 @@ export function checkCommandLine(check: CheckJson): string {
     `npx faultline check ${shellWord(spec)}`,
     ...(mutation === null ? [] : [`--mutation ${shellWord(mutation)}`]),
     ...sizeOf(check),
-    // A mutation only has to be caught, so the search can stop there.
+    // The check of a mutation may stop at its first violation, so it needs no option to keep going.
     ...(mutation === null && properties.some(isStoppedBy) ? ['--keep-going'] : []),
     ...(check.searches === undefined ? limitOf(check, Infinity) : []),
   ].join(' ');
@@ -193,7 +193,8 @@ export function docsCommandLine({ sizes, mutations, leftOut, recorded }: Study):
   const largest = sizes.reduce((one, other) =>
     other.distinctStates > one.distinctStates ? other : one,
   );
-  // A recorded size can be cut off before it has as many states as a complete one.
+  // Look at all sizes, because one with recorded results may be cut off with fewer states than the
+  // largest complete size has.
   const isSampled = recorded !== undefined && sizes.some(({ ending }) => ending === 'statesMax');
   return [
     `npx faultline docs ${shellWord(largest.spec)}`,

@@ -12,7 +12,7 @@ export interface PlannedFile {
   readonly path: string;
   /** An unused file was written by an earlier run but belongs to no page now. It is removed. */
   readonly state: 'new' | 'changed' | 'same' | 'unused';
-  /** Whether it belongs to no page now, but stays because it may have been edited. */
+  /** Whether the file is kept although no page uses it, because it may have been edited. */
   readonly isLeft?: boolean;
   /** Where the old content is kept, if it is from a version of Faultline that recorded no hash. */
   readonly backup?: string;
@@ -78,7 +78,8 @@ export function updateFolder(
   if (planned.length === 0) return planned;
   const { hashes } = manifest;
   const changed = planned.filter(({ state }) => state !== 'same');
-  // After an interruption, each file has its old or its new content, and the manifest knows both.
+  // Save both hashes first, so that after an interruption the manifest recognizes each file's old
+  // or new content.
   for (const { path } of changed.filter(({ state }) => state !== 'unused')) {
     const present = read(join(folder, path));
     const texts = [...(present === undefined ? [] : [present]), files.get(path)!];
@@ -174,9 +175,9 @@ export function notesOn(planned: readonly PlannedFile[]): readonly string[] {
 }
 
 /**
- * The first line of a generated page. It is for readers, and proves nothing: pages get copied and
- * edited. MDX has no HTML comments, so it is the definition of an unused link, which no Markdown
- * shows.
+ * The first line of a generated page. It informs readers, but doesn't prove that the page is
+ * unedited. It is written as an unused link definition, which Markdown hides, because MDX has no
+ * HTML comments.
  */
 export const pageMark =
   '[//]: # (Written by `faultline docs`, which does not update this page once you edit it.)';

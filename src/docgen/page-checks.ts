@@ -1,4 +1,4 @@
-/** Runs a single check of a study, and turns its result into plain data. */
+/** Runs one of the checks that a protocol's page needs, and turns its result into plain data. */
 import { FaultlineError } from '../base/errors.ts';
 import { modelOf, type Model } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
@@ -32,15 +32,21 @@ export interface CheckAnswer {
   readonly check: PageCheck;
   /** The explored steps. Undefined for the check of a mutation. */
   readonly steps: CountedSteps | undefined;
-  /** How a sample compares with the record of its size. */
+  /**
+   * How the sample, a search of only the first states, compares with the recorded result of its
+   * size.
+   */
   readonly sample?: {
     readonly isContradicted: boolean;
-    /** The properties that have a trace according to the record, but none in the sample. */
+    /**
+     * The properties that have a counterexample or witness in the recorded result, but none in the
+     * sample.
+     */
     readonly lacksTraces: readonly string[];
   };
 }
 
-/** The number of states in the sample of a recorded size. */
+/** The number of states to search in a size whose full result is already recorded. */
 export const sampleStatesMax = 2_000;
 
 /** Runs a check or takes a sample. Undefined after an interruption. */
@@ -103,8 +109,8 @@ export async function runTrial(
 }
 
 /**
- * Counts the steps of a check. This takes as long as the search, so a machine that was not explored
- * completely has no counts: they would say little about it.
+ * Counts how often a check took each transition. That takes as long as the search, so it is skipped
+ * for a single machine that wasn't explored completely.
  */
 function countedSteps(
   run: SearchRun | undefined,
@@ -118,7 +124,8 @@ function countedSteps(
 }
 
 /**
- * Leaves out the parts that only zones have reached, so that no picture calls them "never taken".
+ * Removes the chart parts that have no count because only the zone search reached them, so that no
+ * picture labels them "never taken".
  */
 function withoutLateParts(steps: CountedSteps, { zones, coverage }: PageCheck): CountedSteps {
   if (zones === undefined) return steps;
@@ -130,7 +137,8 @@ function withoutLateParts(steps: CountedSteps, { zones, coverage }: PageCheck): 
 }
 
 /**
- * The first states of a model that zones have decided, because pictures and tables need real data.
+ * Explores the first states of a timed model in discrete ticks. The zone search gives the verdict,
+ * but pictures and tables need concrete values.
  */
 function sampleInTicks(
   { model, zones }: CheckResult,
@@ -162,17 +170,15 @@ function checkWhole(protocol: Protocol, question: Question, options: StudyOption
   return checkForPage(modelOf(asked, choices), statesMax, question, options);
 }
 
-/**
- * The work after which searches that take turns give up on a check for a page: about ten seconds.
- */
+/** The work budget that the interleaved searches of one check share: about ten seconds. */
 const workMax = 10_000_000;
 
 /**
- * Runs the plan for the steps that a page counts. If that plain search doesn't finish, the plan
- * runs again with all searches. It explains neither result, because a page shows only some of them.
- *
- * @returns `further` only if those searches finish or find a first bug, and the plain search as
- *   `run`.
+ * Checks a model with the plain breadth-first search, whose step counts the page shows. If that
+ * search doesn't finish, checks again with all searches. Neither result gets explanations, because
+ * a page shows only some results. ¶
+ * @returns The plain search as `run`, and `further` only if the second check finishes or finds a
+ *   first bug.
  */
 async function checkForPage(
   model: Model,
@@ -210,7 +216,7 @@ async function checkForPage(
   const [run] = runs;
   const isLimited = plain.ending === 'statesMax' || plain.ending === 'bytesMax';
   if (!isLimited || model.protocol.machine) return { plain, run };
-  // Within the same limit, other searches would at best confirm the record.
+  // Skip the other searches if the result is recorded, because they could at best confirm it.
   if (options.search !== 'auto' && isRecorded(plain, question, options)) return { plain, run };
   const further = await (options.search === 'auto'
     ? checkWith({ search: 'auto' }, workMax)
@@ -220,7 +226,10 @@ async function checkForPage(
   return isCut && !isFirstBug ? { plain, run } : { plain, further, run };
 }
 
-/** Whether a record has the verdicts that a check has left open. */
+/**
+ * Whether the spec's recorded results cover this size or mutation, and the unfinished check doesn't
+ * contradict them.
+ */
 function isRecorded(
   check: CheckResult,
   { choices }: Question,

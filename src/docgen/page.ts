@@ -166,7 +166,10 @@ function turnsText(check: CheckJson): readonly string[] {
   return [`For ${size}, searches took turns.`, ...texts.map(plain)];
 }
 
-/** What zones have proved about a size, or why they have proved nothing. */
+/**
+ * Sentences on what the zone search for timed models has proved about a size, or why it has proved
+ * nothing.
+ */
 function proofTexts(check: CheckJson): readonly string[] {
   const size = code(check.size ?? 'defaults');
   const zoned = { ...check, model: check };

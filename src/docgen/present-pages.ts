@@ -31,7 +31,8 @@ export function presentPages(folder: string): readonly PresentPage[] {
     const name = entry.name.slice(0, -'.md'.length);
     const isOwn = (path: string) => path === entry.name || path.startsWith(`${name}/`);
     const unrecorded = text!.startsWith(earlierPageMark) ? picturesIn(text!).filter(isOwn) : [];
-    // A copy under another name shows the pictures of the original.
+    // Count the page as generated only if it shows its own pictures. Otherwise, it is a user's
+    // renamed copy.
     if (unrecorded.length > 0) unrecorded.push(entry.name);
     const paths = [...unrecorded, ...[...hashes.keys()].filter(isOwn)];
     const files = Object.fromEntries(paths.map((path) => [path, hashes.get(path)?.[0] ?? '']));

@@ -20,7 +20,10 @@ import type { Study } from './study.ts';
 
 /** What a page says about the properties of a protocol, as Markdown. */
 export interface PromiseParts {
-  /** The table of the guarantees. Those that only options have are folded away. */
+  /**
+   * The table of the guarantees. Guarantees that only apply with optional features are in a
+   * collapsed section.
+   */
   readonly guarantees: Part;
   /** The list of the properties that a run has violated. */
   readonly failures: Part;
@@ -146,8 +149,8 @@ function modelText(guarantees: readonly Guarantee[]): string {
 }
 
 /**
- * The sizes in which all guarantees of a model hold with a fault that its model lacks, or with more
- * processes.
+ * A sentence that names other sizes in which these guarantees hold too: those with another kind of
+ * fault, or with more processes.
  */
 function furtherSizesText([first, ...others]: readonly Guarantee[]): Part {
   const { model, holdsIn } = first!;
@@ -173,7 +176,7 @@ function settingsText({ parameters, protocol }: Model): string {
   return codes(set.map((one) => one.join('=')));
 }
 
-/** `3 nodes and 2 clients` */
+/** The processes of a model in words, such as `3 nodes and 2 clients`. */
 function processesText({ processes }: Model): string {
   return inWords(
     [...Map.groupBy(processes, ({ role }) => role)].map(([role, { length }]) =>
@@ -199,7 +202,7 @@ function cellsOf(guarantee: Guarantee): readonly string[] {
   ];
 }
 
-/** `3 servers, in bounds` */
+/** What a guarantee was checked with, such as `3 servers, in bounds`. */
 function checkedText(guarantee: Guarantee): string {
   const { model, result } = guarantee;
   const isDoubted = result.doubts?.some(

@@ -69,8 +69,8 @@ export interface Illustrated {
 const automataMark = /^<!-- figure: automata \S+(.*) -->$\n*/m;
 
 /**
- * Separates the mark of the automata from an introduction, because the page decides where they
- * stand.
+ * Removes the placeholder for the automata from an introduction, because the page decides where
+ * they go.
  */
 export function withoutAutomata(prose: string) {
   const options = automataMark.exec(prose)?.[1]?.split(/\s+/).filter(Boolean);
@@ -180,8 +180,8 @@ async function chartOf(name: string, { protocol, study, keep }: FigureSources) {
 }
 
 /**
- * Reads the options of `check` that choose a model. As on the command line, a parameter wins over a
- * kind of fault.
+ * Reads the options of `check` that choose a model. If a parameter and a kind of fault share a
+ * name, the option sets the parameter, as on the command line.
  */
 export function settingsIn(protocol: Protocol, argv: readonly string[]): Settings {
   const options = ` ${argv.join(' ')}`.split(' --').slice(1);

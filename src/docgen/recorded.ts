@@ -54,7 +54,7 @@ export function readRecorded(path: string | undefined): RecordedResults | undefi
 }
 
 /**
- * A hash of the behavior of a spec. Comments, layout, prose and looks don't count: see
+ * A hash of the behavior of a spec. Comments, formatting, prose and drawing hints don't count: see
  * {@link behaviorOf}.
  */
 export function hashCode(file: string): string {

@@ -55,7 +55,9 @@ function foldedTables(outline: ChartOutline, isTaken: (name: string) => boolean 
   return tables === '' ? undefined : folded('Its states and transitions', tables);
 }
 
-/** The picture of a chart, with links to the sections about what it only names. */
+/**
+ * The picture of a chart, with links to the sections about its collapsed states and child machines.
+ */
 export function pictureWithLinks({ shown, others }: ChartFigure): string {
   const links = others.map(({ chart, anchor }) => `[${code(chart)}](#${anchor})`);
   return joined(
@@ -65,8 +67,8 @@ export function pictureWithLinks({ shown, others }: ChartFigure): string {
 }
 
 /**
- * The sections about what the picture of a chart only names.
- *
+ * The sections about a chart's collapsed states and child machines, which have their own pictures.
+ * ¶
  * @param level - The beginning of their headings, such as `###`.
  */
 export function otherCharts({ others }: ChartFigure, level: string): Part {

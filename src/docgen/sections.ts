@@ -9,7 +9,7 @@ import { doubtList, doubtTexts, isVacuity, type SizeDoubts } from './doubts.ts';
 import { code, codes, groupedDigits, joined, plain, table, type Part } from './markdown.ts';
 import { shownParameters } from '../protocol/parameters.ts';
 
-/** What the tables say about the check of a size. The JSON form of a check is one. */
+/** The fields of a size's check that the tables use. A `CheckJson` fits this type. */
 export interface SizeResult
   extends
     SizeDoubts,
@@ -82,7 +82,7 @@ export function withSection(page: string, name: string, content: string): string
   const end = '<!-- end -->';
   const [before, rest = '', ...more] = page.split(`${begin}\n`);
   const at = rest.indexOf(end);
-  // The end of a later section is not that of this one.
+  // An end marker counts only if no other section begins before it.
   const isClosed = at >= 0 && sectionsOf(rest.slice(0, at)).length === 0;
   if (isClosed && more.length === 0) return `${before}${begin}\n${content}\n${rest.slice(at)}`;
   throw new FaultlineError(

@@ -46,7 +46,7 @@ export interface Selection {
   readonly mutations?: readonly string[] | undefined;
 }
 
-/** The results in any order, as plain data that can be saved. */
+/** The results of the checks for a page, in any order, as plain data that can be saved. */
 export interface Found {
   /** The checks by name. Some are missing after an interruption. */
   readonly checks: ReadonlyMap<string, PageCheck>;
@@ -119,8 +119,8 @@ export interface StudyOptions extends Pick<
    */
   readonly mutationStatesMax: number;
   /**
-   * With `auto`, searches take turns for some seconds on each protocol that has more states than
-   * these limits.
+   * With `auto`, a model that exceeds these limits on states is checked for a few more seconds by
+   * several interleaved searches.
    */
   readonly search?: 'auto' | undefined;
   /** Watches the variables outside the charts while the sizes are checked. @internal */
@@ -137,8 +137,8 @@ export interface StudyOptions extends Pick<
   /** Runs the checks side by side. Its workers call `performDocsTask`. @internal */
   readonly pool?: JobPool<ProtocolTask> | undefined;
   /**
-   * The numbers of states that the checks had before the protocol changed, by name. The longest
-   * start first. @internal
+   * The number of states that each check had in the previous run, by name. The largest checks start
+   * first. @internal
    */
   readonly lengths?: ReadonlyMap<string, number> | undefined;
   /** Called before each check, and during it. */
@@ -176,7 +176,7 @@ export function questionsOf(protocol: Protocol, selection: Selection = {}): read
  */
 export async function study(protocol: Protocol, given: StudyOptions): Promise<Required<Found>> {
   let isOver = false;
-  // After an error, the other jobs of a pool are not needed.
+  // Stop the remaining jobs in the pool once one of them has thrown an error.
   const options = {
     ...withPauses(given),
     signal: given.signal && stopWhen(() => isOver, given.signal),
@@ -208,7 +208,8 @@ async function checkAll(protocol: Protocol, options: StudyOptions) {
     let answer: CheckAnswer | undefined = cached ?? (await pending());
     if (answer !== undefined && !isEnough(answer, [...checks.values()]))
       answer = await startCheck(protocol, { kind: 'check', question }, options)();
-    // After a signal, a later check may already have its result.
+    // This check was interrupted. Keep collecting, because later checks may have finished in other
+    // workers or be cached.
     if (answer === undefined) continue;
     checks.set(question.name, answer.check);
     if (answer.steps !== undefined) steps.set(question.name, answer.steps);
@@ -234,10 +235,10 @@ function startCheck(protocol: Protocol, task: CheckTask, options: StudyOptions) 
 }
 
 /**
- * Whether to search only the first states of a size: it is recorded, and too large for the page.
- * The record has its verdicts, but no traces, messages or coverage. The first size is never
- * sampled, because the pictures show its counts. Nor is a size with an option or a fault that no
- * earlier size has.
+ * Whether to search only the first states of a size, because it is too large for the page and its
+ * verdicts are recorded. The sample supplies what the recorded result lacks: traces, messages and
+ * coverage. The first size is never sampled, because the pictures show its counts. Nor is a size
+ * with an option or a fault that no earlier size has.
  */
 function isSampled(
   protocol: Protocol,
@@ -329,8 +330,8 @@ function trialQuestions(
 }
 
 /**
- * For each property, the trials that can show that a size puts it to the test, if sizes were
- * selected. One that catches its mutation is enough. A mutation that declares a larger model comes
+ * For each property, the mutations to try in the selected sizes, to show that those sizes are large
+ * enough to catch a bug. One caught mutation is enough. Mutations that declare a larger model come
  * last.
  */
 function sampleQuestions(
@@ -383,8 +384,8 @@ function catchingSizes(
 }
 
 /**
- * The parameters of a size. Of a number, only whether it is zero counts: a second crash rarely
- * takes new transitions.
+ * The parameters of a size, as texts to compare. A number is reduced to zero or nonzero, because a
+ * second crash rarely takes new transitions.
  */
 function featuresOf({ parameters, sizes }: Protocol, size: string): readonly string[] {
   return Object.entries(parameters).map(([name, parameter]) => {
@@ -412,7 +413,8 @@ export function inOrder(
   const caughtIn = catchingSizes(protocol, [...sizes, ...mutations], trials, recorded);
   const isCaught = ({ name }: Question) => trials?.get(name) === 'caught';
   const samples = sampleQuestions(protocol, sizes, recorded, selection);
-  // Of a mutation's trials, the last one counts.
+  // Sort the trials that caught their mutation last, because a later entry overrides an earlier
+  // one.
   const sampled = samples
     .flat()
     .filter(({ name }) => trials?.has(name))
@@ -499,7 +501,8 @@ function charted<Part extends Pick<Role, 'chart'>>(
   kind: 'chart' | 'monitor',
   partsOf: (model: Model) => Readonly<Record<string, Part>>,
 ): readonly Charted<Part>[] {
-  // Sort by name, to group the charts of a role, then by picture.
+  // Grouped by the name of the role or monitor, and then by its chart, which can differ between
+  // sizes.
   const found = new Map<string, Map<string, Charted<Part>>>();
   for (const [index, check] of sizes.entries()) {
     const counted = steps.slice(index, index + 1);
