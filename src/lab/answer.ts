@@ -52,7 +52,9 @@ import type { Search } from '../check/result.ts';
 
 /** The memory for the states of a check. A browser closes a page that needs much more. */
 const bytesMax = 2 ** 30;
-/** After a violation, a check looks for others in this many states. */
+/**
+ * After a first violation, a check searches this many states for violations of other properties.
+ */
 const statesAfterViolation = 200_000;
 /**
  * The work budget of a check with a limit on states, which its searches share. It takes about half
@@ -66,7 +68,10 @@ const quickWorkMax = 3_000_000;
  * turns with it.
  */
 const plainStatesMax = 2_000_000;
-/** A search for a complete bound ends at this many timeouts and stimuli, or at this many states. */
+/**
+ * The limits of the search that checks all runs up to a bound: the number of timeouts and stimuli
+ * in a run, and the number of states.
+ */
 const boundLimits = { eventsMax: 100, statesMax: 50_000 };
 const plain = { search: 'breadth-first', symmetry: false, depthMax: undefined } as const;
 
@@ -74,17 +79,16 @@ const plain = { search: 'breadth-first', symmetry: false, depthMax: undefined } 
  * Checks whether a protocol can go wrong. The searches start in the initial state, and run in this
  * order:
  *
- * 1. The model with the failures that the reader has allowed.
- * 2. If that model has no violation: one further pause, crash or partition, each alone. Pauses and
- *    partitions are assumed to end. These searches go on until one violates the main property.
- * 3. If that model has too many states: each allowed failure once and alone. Then several searches
- *    take turns.
- * 4. If there is still no answer: all runs up to a bound, which rises as far as it can.
+ * 1. The model with the failures that the reader has allowed. 2. If that model has no violation:
+ *    one further pause, crash or partition, each alone. Pauses and partitions are assumed to end.
+ *    These searches go on until one violates the main property. 3. If that model has too many
+ *    states: each allowed failure once and alone. Then several searches take turns. 4. If there is
+ *    still no answer: all runs up to a bound, which rises as far as it can.
  *
- * The answer is "No" only if the searches are complete, and none has chosen its own bound. Harm is
- * reported before starvation, and an unexpected violation before an expected one. The reported run
- * is a shortest one, except that an endless run begins with a prepared situation if it can.
- *
+ * The answer is "No" only if the searches are complete, and none has chosen its own bound. A finite
+ * counterexample is reported before an infinite one, and an unexpected violation before an expected
+ * one. The reported run is a shortest one, except that an endless run begins with a prepared
+ * situation if it can. ¶
  * @param onProgress - Called regularly with the model that is being checked.
  */
 export async function findAnswer(
@@ -107,8 +111,8 @@ export async function findAnswer(
   let whole = await search(protocol, own, plainLimit);
   const others: (typeof whole)[] = [];
   const isHarmed = () => worstFound([whole, ...others])?.isEndless === false;
-  // One failure may violate only a minor property, and the next one the property that the protocol
-  // is about.
+  // Keep trying failures until one violates the main property, because the first may violate only a
+  // minor one.
   const isSettled = () => {
     const main = mainProperty(whole.model);
     const isMain = main === undefined || worstFound([whole, ...others])?.property.name === main;
@@ -144,8 +148,8 @@ export async function findAnswer(
     ...(isCut || isHarmed() || others.length === 0 ? [] : [assumed]),
   ];
   const worst = worstFound([whole, ...others]);
-  // The searches with a further pause or partition assume that it ends. For liveness, they don't
-  // count as a check of that model.
+  // List the extra failures that the answer "No" covers. With liveness properties, pauses and
+  // partitions don't count, because their searches assumed that they end.
   const covered = others.flatMap((one) => {
     const { word, line } = headlineOf(one, []);
     const { budgets } = one.settings;
@@ -182,7 +186,8 @@ async function withCompleteBound(
   const statesMax = Math.min(checked.distinct, boundLimits.statesMax);
   const asked = { ...choicesOf(model.protocol, settings), ...boundLimits, statesMax };
   const found = checkedOf(await checkWith(model.protocol, asked), settings.spec);
-  // This search follows long chains of messages first, so it can find what the others have missed.
+  // The bounded search follows long chains of messages first, so it can find a violation that the
+  // other searches missed.
   const bounded = { ...whole, checked: { ...found, options: checked.options } };
   if (worstFound([bounded]) !== undefined) return bounded;
   if ((found.bound?.max ?? 0) === 0) return whole;
@@ -211,7 +216,10 @@ function withUntried(headline: Headline, whole: Searched, isAlone: boolean): Hea
   return { ...headline, line: `${headline.line} Further failures weren’t checked.` };
 }
 
-/** Checks with a limit on work instead of states. */
+/**
+ * Checks a model with several interleaved searches, limited by a work budget instead of a number of
+ * states.
+ */
 async function checkFurther(
   protocol: Protocol,
   settings: Settings,
@@ -256,8 +264,8 @@ function isPossible(protocol: Protocol, settings: Settings): boolean {
 }
 
 /**
- * The run that shows a violation, with its headline. One that never ends begins with a situation of
- * the spec if it can.
+ * The run that shows a violation, with its headline. If possible, an infinite run begins with one
+ * of the spec's prepared scenarios (`situations`).
  */
 function runOf(settings: Settings, found: NonNullable<ReturnType<typeof worstFound>>): Headline {
   const { searched, property, trace, isEndless } = found;
@@ -374,7 +382,7 @@ function checkedOf(result: ExplainedCheck, spec: string): Omit<CheckedModel, 'op
 function chosenBoundOf(result: ExplainedCheck): ChosenBound | undefined {
   if (result.offer === undefined) return undefined;
   const { scope, ...accept } = result.offer;
-  // If only time was bounded, the text for `leftOut` already gives the reason: a browser has no
+  // If only time was bounded, add no reason, because the page already says that a browser has no
   // zone search.
   const isOnlyTime = scope.grid !== undefined && result.growth.length === 0;
   return {

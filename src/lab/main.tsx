@@ -5,7 +5,8 @@ import { applyTheme, pageState, pageWithout, problemOf, specs } from './state/pa
 import { loadSpecs } from './state/spec-files.ts';
 import { App } from './views/front-page.tsx';
 
-// Every text on the page may come from a user's file.
+// Escape the characters that change the direction of text, because any text on the page may come
+// from a user's file.
 const created = options.vnode?.bind(options);
 options.vnode = (node) => {
   if (typeof node.props === 'string') Object.assign(node, { props: inReadingOrder(node.props) });

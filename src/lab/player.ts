@@ -1,7 +1,7 @@
 /*
- * The script of a page that plays a run: see `playerHtml`. It opens at the step in the address,
- * such as `#7`, or else at the end of a run and at the beginning of a story. A process stays the
- * same element from picture to picture, so that its fill and its bar change smoothly.
+ * The script of the page that `playerHtml` generates to play a run. It opens at the step in the
+ * URL, such as `#7`, or else at the end of a run or the beginning of a story. Each process keeps
+ * its DOM element between pictures, so that its color and progress bar animate.
  */
 import { themeKey } from '../report/pictures/header.ts';
 
@@ -203,7 +203,7 @@ function unpack(index: number): string {
   return typeof part === 'string' ? part : part.map(unpack).join('');
 }
 
-/** Makes a node equal to another, and keeps as many of its elements as possible. */
+/** Updates a DOM node in place to match another, and keeps as many of its elements as possible. */
 function morph(old: ChildNode, fresh: ChildNode): void {
   if (old.nodeName !== fresh.nodeName || !(old instanceof Element && fresh instanceof Element)) {
     old.replaceWith(fresh);

@@ -36,7 +36,7 @@ class ProtocolLab extends HTMLElement {
     this.#followTheme.observe(document.documentElement, { attributeFilter: ['class', 'style'] });
   }
 
-  /** Shows the content, and a button that replaces it by the lab. */
+  /** Shows the element's static picture, and a button that replaces the picture by the lab. */
   #offer(root: ShadowRoot, picture: HTMLSlotElement): void {
     const play = document.createElement('button');
     play.type = 'button';
@@ -59,7 +59,7 @@ class ProtocolLab extends HTMLElement {
     root.replaceChildren(styleOf(root), picture, deeds);
   }
 
-  /** Replaces the content by the stage. */
+  /** Replaces the static picture by the animated view of processes and messages. */
   #playStage(picture: HTMLSlotElement): void {
     this.#seen?.disconnect();
     const frame = (this.#frame = this.#newFrame());

@@ -54,8 +54,8 @@ export function startChecking(changes: Partial<LabSearchOptions> = {}): void {
       announcement.value = `Check finished: ${verdictText(now.checked)}.`;
       const searched = { model: shown.model, checked: now.checked };
       const worst = worstFound([searched]);
-      // A pass doesn't answer "Can it go wrong?" yet, because one more failure may break the
-      // protocol.
+      // Without a violation, leave the answer to "Can it go wrong?" open, because one more failure
+      // may still break the protocol.
       if (worst === undefined) return;
       const take = () => loadFound(worst.property);
       stopLooking();
@@ -117,9 +117,9 @@ export function verdictFor(shown: OpenModel): ShownAnswer | undefined {
 }
 
 /**
- * The answer to show until the open model has been checked. If the reader has only added processes
- * to a bundled protocol or raised its bounds, it is the recorded answer, which names its size. For
- * a mutation, it is the known bug.
+ * The provisional answer to "Can it go wrong?" until the open model has been checked. For a bundled
+ * protocol with only more processes or higher bounds, it is the recorded answer for a smaller size.
+ * For a mutation, it is the known bug.
  */
 export function withRecordedAnswer(shown: OpenModel, unknown: ShownAnswer): ShownAnswer {
   const { entry, model, settings } = shown;
@@ -155,7 +155,7 @@ export function withRecordedAnswer(shown: OpenModel, unknown: ShownAnswer): Show
 function withKnownBug({ model }: OpenModel, mutation: string, unknown: ShownAnswer): ShownAnswer {
   const { violates, steps } = model.protocol.mutations[mutation]!;
   const isTested = isSameModel(model, modelOf(model.protocol, { mutation }));
-  // A check that the reader has started tells its progress.
+  // Keep the progress text of a check that the reader has started.
   const progress = unknown.offer?.word === 'Stop' ? ` ${unknown.line}` : '';
   return {
     ...unknown,
@@ -195,7 +195,7 @@ export function unanswered(
 }
 
 /**
- * Checks whether a model can go wrong, and tells the progress in the headline. The picture stays as
+ * Checks whether a model can go wrong, and shows the progress in the headline. The picture stays as
  * it is.
  */
 function lookForAnswer(statesMax: number | undefined, settings: Settings): void {
@@ -224,7 +224,7 @@ function lookForAnswer(statesMax: number | undefined, settings: Settings): void 
     const { word, claim, line, hasMore } = news.headline;
     const offer = again('Check more', isQuick ? usualSearch.statesMax : undefined);
     verdict.value = { ...withWatch(shown, news.headline), ...(hasMore === true && { offer }) };
-    // A screen reader should not be interrupted by an answer that nobody has asked for.
+    // Don't interrupt a screen reader with the result of an automatic check.
     if (!isQuick) announcement.value = `${word}. ${claim} ${line}`;
   });
 }

@@ -45,7 +45,10 @@ export interface DecidingStep {
 /** Stops the removal of unnecessary steps; undefined while none is running. */
 export const shortening = signal<(() => void) | undefined>(undefined);
 
-/** The property that the branch should explain. A trace often violates several. */
+/**
+ * The property whose violation the reader wants explained, since a trace often violates several.
+ * `end` identifies the branch.
+ */
 const asked = signal<{ readonly property: string; readonly end: Step } | undefined>(undefined);
 
 /** The property that the reader chose for this branch; undefined if there is none. */

@@ -1,7 +1,7 @@
 /**
- * Offers to undo every command that discards steps. It compares the run before and after the
- * command, so no command has to remember that. The back button is the lasting way back: each entry
- * of the history holds all branches of its run.
+ * Offers an undo button after any command that discards steps. It compares the run before and after
+ * each command, so the commands need no undo code. The browser's back button works too, because
+ * each history entry holds all branches of its run.
  */
 import { effect } from '@preact/signals';
 import { shownTips } from '../../traces/simulation/run.ts';
@@ -40,8 +40,8 @@ function compareRuns(): void {
   if (!specs.value.includes(shown.entry)) return;
   const isSameProtocol = now?.entry === shown.entry;
   if (isSameProtocol && containsRun(now.session, shown.session)) return;
-  // Lessons replace their own steps all the time, and many protocols run by themselves until the
-  // reader leaves.
+  // Offer an undo only if the reader's own work was lost. Lessons replace their steps all the time,
+  // and many protocols run by themselves.
   const isWork =
     shown.session.nodes.some((step) => ownSteps.has(step)) ||
     (place === undefined && (isSameProtocol || shownTips(shown.session).length > 1));
@@ -68,8 +68,8 @@ export function markOwnStep(step: Step): void {
 }
 
 /**
- * Notes that the reader's steps have served their purpose, so a lesson can replace them without a
- * notice.
+ * Stops counting the reader's steps as work to protect, so that a lesson can replace them without
+ * offering an undo.
  */
 export function releaseOwnSteps(): void {
   ownSteps = new WeakSet();

@@ -16,7 +16,7 @@ import {
 } from '../state/worker-messages.ts';
 import { startCheck } from './check.ts';
 
-/** A text that may differ from the file. */
+/** The text in the editor, which may differ from the saved file. */
 export interface Draft {
   readonly text: string;
   /** The name of the file, without its folder. */

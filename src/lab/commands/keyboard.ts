@@ -136,8 +136,8 @@ export const isAtLastStep = computed(() => {
 });
 
 /**
- * Tells the story or plays the steps. At the end of a free run in which nothing has gone wrong,
- * time passes.
+ * Starts or stops playback of a lesson's story or of the steps. At the end of a run without a
+ * lesson or a violation, it lets simulated time pass.
  */
 export function playOrStop(): void {
   const session = open.value?.session;
@@ -150,8 +150,8 @@ export function playOrStop(): void {
 }
 
 /**
- * Goes on in the presenter view: to the next sentence of a story, what follows it, the next step,
- * or the next lesson.
+ * Moves forward in the presenter view: to the next sentence of a story, the next stage, the next
+ * step or the next lesson.
  */
 export function advance(): void {
   const told = toldStage.value;

@@ -84,7 +84,7 @@ export interface StoryNow {
   readonly ended: StoryPart | undefined;
   /** Whether the story has reached its end. */
   readonly isOver: boolean;
-  /** The lesson learned, which is shown at the end of the story. */
+  /** The takeaway of the story, which is shown at its end. */
   readonly because: string;
 }
 
@@ -109,7 +109,10 @@ export const storyNow = computed<StoryNow | undefined>(() => {
   };
 });
 
-/** The stage that has told its whole story, and can be left. A figure shows only the story. */
+/**
+ * The current stage if its story has ended, so that the reader can move on. Always undefined in an
+ * embedded figure, which shows only the story.
+ */
 export const toldStage = computed<LessonPlace | undefined>(() =>
   isFigure || storyNow.value?.isOver !== true ? undefined : lessonPlace.value,
 );
@@ -241,7 +244,8 @@ function tellNext(): void {
     goTo({ step: Infinity });
     return;
   }
-  // A saved link may have an earlier model of the story, which lacks some of its steps.
+  // Switch to the stage's model if needed, because a saved link may name a model that lacks some
+  // steps of the story.
   const stage = { ...place, protocol: shown.loaded.protocol, spec: shown.entry.name };
   const play = isModelOfStage(shown.settings, stage) ? shown : playOfStage(stage);
   if (play !== shown) showPlay(play);
@@ -284,7 +288,10 @@ export function record(place: LessonPlace, change: (work: StageWork) => Partial<
   );
 }
 
-/** A stored solution no longer counts if the lesson has changed, so this grades it. */
+/**
+ * Whether the reader's stored work solves a stage. The work is graded again, because the lesson may
+ * have changed.
+ */
 function isSolved(protocol: Protocol, { lesson, stage }: LessonPlace, work: StageWork): boolean {
   const grades = lessonGrader(protocol, lesson)({ [lesson.id]: { [stage]: work } });
   return grades.some(({ result }) => result === 'solved');
@@ -312,7 +319,7 @@ function openStage(lesson: Lesson, stage: number): void {
   if (shown === undefined) return;
   const { protocol } = shown.loaded;
   stopPlaying();
-  // The goal of the new stage must not see the old steps.
+  // Change the stage and the run together, so that the new goal isn't tested against the old steps.
   batch(() => {
     moveTo({ lesson, stage });
     showPlay(playOfStage({ protocol, spec: shown.entry.name, lesson, stage }));
@@ -438,7 +445,7 @@ export const refutation = computed(() => {
 export function answerQuestion(text: string, isShown = false): void {
   const place = lessonPlace.value;
   if (place === undefined) return;
-  // A previous demonstration has left the state that the question is about.
+  // Return to the question's state, because refuting a previous answer has moved away from it.
   if (refutation.value !== undefined) openStage(place.lesson, place.stage);
   given.value = { at: stageKey(place), text, isShown };
   const isFound = !isShown && isRightAnswer(place.lesson.stages[place.stage]!, text);
@@ -460,7 +467,7 @@ function playRefutation(place: LessonPlace, refuting: Refutation): void {
   const isSameModel = [size, parameters, mutate].every((change) => change === undefined);
   const play = isSameModel ? shown : inOtherModel(shown, settings, false).play;
   const { session } = follow(select(play.session, 0), { steps });
-  // Play what differs from the state of the question.
+  // Animate only the steps after the prefix that this run shares with the question's run.
   const asked = actionsHere.value;
   const shared = steps.findIndex(
     (step, index) => !(asked[index] && fitsAction(step, asked[index])),

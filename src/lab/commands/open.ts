@@ -82,11 +82,12 @@ export async function openAddress(hash: string): Promise<void> {
 
 /** Makes a protocol the open one. */
 function enter(shown: OpenProtocol, place: LessonPlace | undefined): void {
-  // The browser keeps the position in the page before, and restores it when that one is loaded
-  // again.
+  // Scroll to the top for another protocol or lesson. While the page is loading, the browser
+  // restores the position itself.
   if (isOtherPage(shown, place) && pageState.value.kind !== 'loading') scrollTo(0, 0);
   discardCheck();
-  // The goal of a stage must not see the steps of another stage.
+  // Change the stage and the run together, so that a goal isn't tested against another stage's
+  // steps.
   batch(() => {
     open.value = shown;
     lessonPlace.value = place;
@@ -100,7 +101,8 @@ function isOtherPage({ entry }: OpenProtocol, place: LessonPlace | undefined): b
 }
 
 /**
- * An address with only the name of a protocol opens the variant that its recorded answer is about.
+ * Fills in the parameters for a link that names only a protocol, so that it opens the variant whose
+ * answer to "Can it go wrong?" is recorded.
  */
 function withVariant(link: Link, { name, opening }: SpecEntry, hash: string): Link {
   if (hash !== `#${name}` || opening?.variant === undefined) return link;
@@ -253,7 +255,7 @@ const patienceMs = 1000;
  * @param linkOf - Makes the link to the current state, from `#` on.
  */
 function putIntoAddress(kind: AddressKind, session: Run, linkOf: () => string): void {
-  // The back button should return to the last step.
+  // Write the pending link first, so that the back button returns to the latest step.
   if (kind === 'place') writePendingLink();
   waiting = { kind, before: location.hash, session, linkOf };
   if (kind === 'place') writePendingLink();

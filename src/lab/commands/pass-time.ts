@@ -17,7 +17,9 @@ import { isHarm, keepOn, playing, playMs, seed, speed, stopPlaying } from './pla
  */
 export type Held = 'delayed' | 'dropped';
 
-/** The messages in flight that time doesn't deliver, by their texts. */
+/**
+ * The messages in flight that the reader holds back from automatic delivery, keyed by their texts.
+ */
 export const held = signal<ReadonlyMap<string, Held>>(new Map());
 
 /** What the reader has done to a message; undefined if it arrives by itself. */
@@ -32,10 +34,15 @@ export function holdBack(message: Envelope, how: Held): void {
   held.value = new Map(heldAs(message) === how ? others : [...others, [text, how]]);
 }
 
-/** Whether time waits, because the reader is choosing what to do to a process or a message. */
+/**
+ * Whether simulated time is paused, because the reader is choosing what to do to a process or a
+ * message.
+ */
 export const isTimeWaiting = signal(false);
 
-/** The duration of a moment in which no step is taken, in milliseconds at normal speed. */
+/**
+ * The real milliseconds, at normal speed, of an update of simulated time in which no step is taken.
+ */
 const momentMs = 100;
 
 const lastCountdowns = signal<Countdowns | undefined>(undefined);
@@ -45,25 +52,29 @@ export const countdowns = computed(() =>
   playing.value === 'time' ? lastCountdowns.value : undefined,
 );
 
-/** The latest messages that were sent again, without a step, although they can't arrive. */
+/**
+ * The latest resent messages whose route is blocked. They change no state, and the picture shows
+ * them bouncing back.
+ */
 export const bounced = signal<readonly { readonly id: number; readonly message: Envelope }[]>([]);
 
-/** The number of bounces that can be in motion at once. */
+/** The maximum number of blocked messages that are animated at once. */
 const bouncesMax = 12;
 
 let stoppedAt: Step | undefined;
 
 /**
- * Whether time can pass after a step. After a violation, it can only resume if that violation has
- * just stopped it.
+ * Whether simulated time may run from a step. If the step violates a property, time may only resume
+ * at the step where it has just stopped.
  */
 export function canTimePass(step: Step): boolean {
   return step.violated.length === 0 || step === stoppedAt;
 }
 
 /**
- * Lets time pass, also after the reader has interfered, until harm is done. Or stops it. When
- * nothing more changes by itself, time waits for the reader.
+ * Starts simulated time, or stops any playback. Messages arrive and timers fire by themselves, even
+ * after the reader's own actions, until a property is violated. If nothing more can happen, time
+ * waits for the reader.
  */
 export function passTime(): void {
   if (playing.value !== 'no') {

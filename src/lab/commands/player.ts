@@ -28,20 +28,25 @@ export const speeds = [0.25, 0.5, 1, 2, 4, 8] as const;
 /** The speed at which steps are played; 1 is normal. */
 export const speed = signal<number>(1);
 
-/** The duration of one phase of a step's animation, in milliseconds. */
+/**
+ * The duration of one beat, in milliseconds. A step is animated in up to three beats: its cause
+ * travels, the state changes, and new messages leave.
+ */
 export function beatMs(): number {
   // Steps play twice as fast while time passes, because many of them belong together.
   return (playing.value === 'time' ? 350 : 700) / speed.value;
 }
 
-/** The beat of the selected step that is playing; undefined once the whole step is shown. */
+/** The current phase of the selected step's animation; undefined once the whole step is shown. */
 export const beat = signal<Beat | undefined>(undefined);
 
-/** How long to put off a beat or a step that is due during a click, in milliseconds. */
+/**
+ * How long to delay the animation while the reader is pressing the mouse button, in milliseconds.
+ */
 const pressedMs = 100;
 
 let beatTimer: ReturnType<typeof setTimeout> | undefined;
-/** The step that playing a branch has selected last. */
+/** The last step that playback has selected. */
 let played: Step | undefined;
 
 /**
@@ -54,7 +59,7 @@ export function playBeats(): void {
     const shown = open.value;
     const node = shown && selectedNode(shown.session);
     if (node === last) return;
-    // What was playing belongs to the protocol that the reader has left.
+    // Stop playback if the reader has opened another protocol.
     if (last !== undefined && last.model.protocol.id !== node?.model.protocol.id) stopPlaying();
     // The reader has chosen another step.
     if (playing.peek() === 'branch' && node !== played) stopPlaying();
@@ -73,7 +78,7 @@ function playFrom([first, ...others]: readonly Beat[]): void {
   if (first !== undefined) endAfter(untracked(beatMs));
 }
 
-/** The beats of the selected step. */
+/** The phases in which the selected step is animated. */
 function beatsHere(): readonly Beat[] {
   const shown = open.peek();
   if (shown === undefined) return [];
@@ -104,11 +109,10 @@ export function play(): void {
 }
 
 /**
- * Plays steps of the current branch, each in its beats. The reader stops it by choosing a step.
- *
+ * Animates steps of the current branch. The reader stops playback by choosing a step. ¶
  * @param from - The number of the state to start in.
- * @param to - The number of the last step. By default, it plays up to the next harm, and repeats a
- *   cycle.
+ * @param to - The number of the last step. By default, playback goes on to the next violation, and
+ *   repeats a cycle.
  */
 export function playSteps(from: number, to = Infinity): void {
   const session = open.value?.session;
@@ -123,11 +127,10 @@ export function playSteps(from: number, to = Infinity): void {
 }
 
 /**
- * Repeats a function, starting immediately. Each time, it waits until the step has been played.
- *
+ * Repeats a function, starting immediately. Each time, it waits until the step has been played. ¶
  * @param next - Returns whether to continue.
- * @param waitMs - How long to wait. By default, one beat longer than the step, to look at the
- *   result.
+ * @param waitMs - How long to wait. By default, a little longer than the step's animation, so that
+ *   the reader sees the result.
  */
 export function keepOn(
   what: Exclude<Playing, 'no'>,
@@ -171,8 +174,8 @@ function toNextStep(last: number): boolean {
 }
 
 /**
- * Whether a step is the first to violate a property, or its picture shows a new harm. Playing stops
- * there.
+ * Whether playback should stop at a step: it is the first to violate a property, or its picture
+ * newly marks damage, such as lost data.
  */
 export function isHarm(step: Step): boolean {
   const isNew = (name: string) =>

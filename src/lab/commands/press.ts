@@ -1,6 +1,6 @@
 /**
- * A browser fires no click if the pressed element is replaced before the release. So whatever plays
- * by itself waits while a button of the mouse or a finger is down.
+ * Tracks whether a mouse button or a finger is down, so that playback can wait. A browser fires no
+ * click if the pressed element is replaced before the release.
  */
 import { signal } from '@preact/signals';
 
@@ -19,7 +19,7 @@ export function listenToPresses(): void {
     clearTimeout(timer);
     isPressed.value = value;
   };
-  // A native menu swallows the release.
+  // Ignore presses that open a native menu, because no release event follows them.
   const press = ({ button, target }: PointerEvent) =>
     set(button === 0 && !(target instanceof HTMLSelectElement));
   addEventListener('pointerdown', press, true);

@@ -11,8 +11,8 @@ import { follow } from '../../traces/simulation/script.ts';
 import { inOtherModel, type Play } from '../session/play.ts';
 
 /**
- * Plays a prepared situation from the selected state. If one of its steps is not possible, nothing
- * changes and the reader is told why.
+ * Plays one of the spec's prepared scenarios (`situations`) from the selected state. If one of its
+ * steps is not possible, nothing changes and the reader is told why.
  */
 export function playSituation(title: string): void {
   const before = open.value;

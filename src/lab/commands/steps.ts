@@ -201,7 +201,8 @@ export function loadSteps(
   const actions = trace.steps.map(({ action }) => action);
   const { stepper } = selectedNode(before);
   const { time = stepper.model.time, faults } = trace;
-  // A check may have divided the tick, or found that a step reads the clock.
+  // Use the trace's timing if it differs from the open model's: the check may have chosen a finer
+  // tick, or added clocks.
   const lacksClocks = trace.start.now !== undefined && !hasClocks(stepper.model);
   const own =
     time.tick === stepper.model.time.tick && !lacksClocks
@@ -250,7 +251,9 @@ function stepsKept(shown: OpenProtocol, changes: Partial<Settings>): number {
   }
 }
 
-/** Whether this is the model in which the mutation is known to cause a violation. */
+/**
+ * Whether the open model is the one that its mutation declares, in which the bug is known to show.
+ */
 export function isSmallest({ settings: { size, parameters, budgets } }: OpenModel): boolean {
   const chosen = [...Object.keys(parameters), ...Object.keys(budgets)];
   return size === undefined && chosen.length === 0;

@@ -24,8 +24,8 @@ export interface Track {
 }
 
 /**
- * For each property, by name: what it has asked for along the branch, and its results if they have
- * changed.
+ * The rows of bars to draw for each property, by name: the steps during which it waits for
+ * something, and its results if they change along the branch.
  */
 export function propertyTracks(shown: OpenProtocol): ReadonlyMap<string, readonly Track[]> {
   const branch = branchOf(shown.session);
@@ -94,7 +94,10 @@ function truthTrack(name: string, runs: Truth): readonly Track[] {
   return [{ key: `truth ${name}`, bars }];
 }
 
-/** A value along a branch. `path` is `process field`. */
+/**
+ * The row of bars that shows how a value changes along a branch. `path` names a process and a
+ * field, such as `server1 term`.
+ */
 export function watchTrack(path: string, branch: readonly Step[]): Track {
   const texts = branch.map((node) => watchedValue(node.state, path, node.derived));
   const bars = valueRanges(texts, (one, other) => one === other).map(

@@ -14,8 +14,8 @@ import { playSteps, stopPlaying } from './player.ts';
 import { goToNode, takeAction } from './steps.ts';
 
 /**
- * The milliseconds before a search starts by itself. A quick learner has made the next move by
- * then.
+ * The milliseconds before the search for a hint starts. The delay skips the search if the learner
+ * moves quickly.
  */
 const restMs = 300;
 

@@ -79,7 +79,10 @@ export function followBranches(
   return { session: selectStep(there, Math.min(depth, current.steps)), current, cutCount };
 }
 
-/** Says how many other branches end early, if any do. */
+/**
+ * A notice that says how many other branches could only be repeated in part. Empty if there are
+ * none.
+ */
 export function cutNotices(cutCount: number): readonly string[] {
   if (cutCount === 0) return [];
   return [`${counted(cutCount, 'other branch is', 'other branches are')} cut short.`];

@@ -157,7 +157,7 @@ export function guardNow(
 /** Describes the result of a guard and the values it read. */
 export function guardWords(guard: string, { is, parts }: GuardReading): string {
   const truth = is === undefined ? 'depends on the event' : is ? 'is true' : 'is false';
-  // If one condition decides the result, leave out the others.
+  // If a guard of several conditions is false, name only the conditions that are false.
   const told = is === false && parts.length > 1 ? parts.filter((part) => part.is === false) : parts;
   const reads = (told.length === 0 ? parts : told).map(partWords).filter((text) => text !== '');
   return `[${guard}] ${truth}${reads.length === 0 ? '' : `: ${reads.join('; ')}`}`;
@@ -173,7 +173,7 @@ export function guardWords(guard: string, { is, parts }: GuardReading): string {
   }
 }
 
-/** The columns of a value that a guard read. */
+/** The maximum width, in characters, at which a value that a guard read is shown. */
 const valueWidth = 60;
 
 /** The event that triggers a transition, if it is possible now or in flight. */

@@ -49,7 +49,7 @@ function failuresIn(model: Model, counts: FaultCounts): readonly FailureKind[] {
     const entry = faultKinds[kind];
     if (!('cause' in entry)) return [];
     const { action, counter, cause } = entry;
-    // Without a limit, the states don't count them.
+    // States don't count the failures of a kind that has no limit.
     const used = isCounted(model, kind) ? counts[counter] : 0;
     return [{ kind: action, ...cause, max: budgetOf(model, kind)?.max, used }];
   });
@@ -277,7 +277,7 @@ export type DragResult =
   | { readonly kind: 'unknown'; readonly sides: Sides; readonly because: string }
   | { readonly kind: 'refused'; readonly because: string };
 
-/** The processes on both sides of a wall. */
+/** The processes on each side of a partition. */
 export type Sides = readonly [readonly string[], readonly string[]];
 
 /** The partitions that are possible now. */

@@ -1,7 +1,7 @@
 /**
- * Lets a run go on where its model ends. The run is repeated in slightly larger models, and their
- * additional moves are offered, too. The open model changes only when the reader takes such a move,
- * so links keep their meaning.
+ * Offers moves beyond the bounds of the open model. The run is repeated in slightly larger models,
+ * and their additional actions are listed too. The open model changes only when the reader takes
+ * such a move, so links keep their meaning.
  */
 import { fullLabelOf, type Action, type ActionKind } from '../../engine/system/action.ts';
 import { stepWith } from '../../engine/system/steps.ts';
@@ -25,7 +25,10 @@ interface Extension {
   readonly adds?: ActionKind;
 }
 
-/** A move that the open model lacks. Its slots belong to another model. */
+/**
+ * An action that only a larger model enables. Its `slots`, the encoded next state, belong to that
+ * model.
+ */
 export interface FurtherMove extends Pick<Extension, 'candidates'> {
   readonly move: Enabled;
 }
@@ -122,8 +125,8 @@ export function withAllRepairs(start: Play): { readonly play: Play; readonly not
 }
 
 /**
- * A counterexample with the sequel that its protocol declares. It stays as it is if it never ends,
- * if a step isn't possible, or if the sequel does no damage.
+ * Extends a counterexample by the steps that its protocol declares to show the consequences.
+ * Returns it unchanged if it is infinite, if a step isn't possible, or if those steps do no damage.
  */
 export function withSequel(play: Play): Play {
   const { model, settings, session } = play;
@@ -219,7 +222,7 @@ interface Replica {
   readonly states: Map<Step, Int32Array | undefined>;
 }
 
-/** The replicas of a run, by their settings. */
+/** The larger models in which a run has been repeated, by their settings. */
 const replicasOf = memoize((_: ModelStepper) => new Map<string, Replica>());
 
 function replicaOf(settings: Settings, { stepper, model }: Step): Replica {

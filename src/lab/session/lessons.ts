@@ -12,10 +12,7 @@ import { begin, selectedNode } from '../../traces/simulation/run.ts';
 import { fitsLabel, follow } from '../../traces/simulation/script.ts';
 import { playOf, type Play } from './play.ts';
 
-/**
- * A lesson with a single task, which can be taken without being a course: to violate a property by
- * hand.
- */
+/** Whether a lesson is a single task, in which the reader violates a property by hand. */
 export function isTask({ stages }: Lesson): boolean {
   return stages.length === 1 && stages[0]?.kind === 'do';
 }
@@ -38,10 +35,9 @@ interface ListedLesson extends Pick<Lesson, 'id' | 'title' | 'number'> {
 export type LessonLink = NonNullable<Lesson['next']>;
 
 /**
- * The lessons to continue with, the best one first: the next step of the learning path. Off that
- * path, it is the next number or, after a story or a task, the lesson that it names or the first
- * one about the same protocol.
- *
+ * The lessons to offer after this one, the best first. The best is the next one on the learning
+ * path. For a lesson off that path, it is the lesson with the next number or, after a story or a
+ * task, the lesson that it names or the first one about the same protocol. ¶
  * @param spec - The name of the protocol of the lesson.
  * @param listed - All lessons, in the order of their numbers.
  * @param done - The ids of the completed lessons.
@@ -106,8 +102,8 @@ export function panesOfLesson({
 }: Pick<StagePlace, 'lesson' | 'stage'>): readonly string[] | undefined {
   const { panes, stages } = lesson;
   if (panes === undefined) return undefined;
-  // The chart pane of a `foresee` stage doesn't carry over, because it would only take room from
-  // later pictures.
+  // A `foresee` stage asks for a prediction in the chart pane. Later stages don't inherit that
+  // pane, because it would take room from their pictures.
   const added = stages
     .slice(0, stage + 1)
     .flatMap((one, index) => (one.kind === 'foresee' && index < stage ? [] : (one.panes ?? [])));
@@ -147,9 +143,9 @@ function isDoing(stage: Stage): stage is DoStage {
 const fewMax = 6;
 
 /**
- * The texts of the messages that a stage is not about: those that are in flight when it starts, and
- * that neither its solution nor an answer uses. A few are no clutter, unless the network keeps
- * messages.
+ * The texts of the messages to hide in a stage: those that are in flight when it starts, and that
+ * neither its solution nor an answer uses. If there are only a few, none is hidden, unless the
+ * network keeps delivered messages.
  */
 export function leftoverMessages(
   { lesson, stage }: Pick<StagePlace, 'lesson' | 'stage'>,
@@ -185,9 +181,8 @@ export function indicesAmong(
 }
 
 /**
- * Whether a short list of actions has this one. A network that keeps messages can deliver each of
- * them forever, mostly without effect.
- *
+ * Whether an action belongs in a lesson's shortened list of actions. A network that keeps messages
+ * can deliver each of them forever, mostly without effect. ¶
  * @param left - The {@link leftoverMessages} of the stage.
  */
 export function isWorthListing(
@@ -205,7 +200,10 @@ export function isWorthListing(
   return left?.has(text) !== true;
 }
 
-/** The model of a stage, or of one of its refutations. */
+/**
+ * The settings for the model of a lesson's stage, or for the model in which a wrong answer is
+ * refuted.
+ */
 export function settingsOfStage(
   { spec, lesson, stage }: Omit<StagePlace, 'protocol'>,
   changes: ModelChanges = {},

@@ -86,8 +86,8 @@ export class PassingTime {
   }
 
   /**
-   * Lets a moment pass after a step. Without a timer to watch, it skips to the next action.
-   *
+   * Advances simulated time by one update, called a moment. If no timer is running, it skips to the
+   * next action. ¶
    * @returns The index of the enabled action that happens; undefined if nothing changes in this
    *   moment.
    */
@@ -134,7 +134,7 @@ export class PassingTime {
     return [...this.#planned.values()].sort((one, other) => one.due - other.due);
   }
 
-  /** Notes the steps that were taken since the last moment, by time or by the reader. */
+  /** Processes the steps that were taken since the last update, automatically or by the reader. */
   #catchUp(step: Step): void {
     const seen = this.#seen;
     if (step === seen) return;
@@ -230,7 +230,7 @@ export class PassingTime {
     }
   }
 
-  /** How much time passes in a moment, in milliseconds. */
+  /** The simulated milliseconds that pass in one update. */
   #momentMs(model: Model): number {
     const { timers, repeats } = this.countdowns();
     const isBusy = this.#inOrder().some(
@@ -263,7 +263,10 @@ function messageOf(action: Action): Envelope | undefined {
   return envelopeOf(action);
 }
 
-/** How long a message and the longest timer take at least, in milliseconds. */
+/**
+ * The minimum travel time of a message and the minimum duration of the longest timer, in
+ * milliseconds.
+ */
 function delaysOf({ processes }: Model) {
   const written = processes.flatMap(({ chart }) => [...constantDelays(chart).values()]);
   const delays = written.some((ms) => ms > 0) ? written.filter((ms) => ms > 0) : [usualDelay];

@@ -11,8 +11,8 @@ export interface SavedProgress extends Homework {
 const format = 'faultline-progress';
 
 /**
- * Writes progress as a file. The homework keeps its check digits, so editing it here is no easier
- * than in its own file.
+ * Serializes the reader's progress as JSON. The homework keeps its checksum, so that edits to it
+ * are detected.
  */
 export function progressToJson({ done, ...work }: SavedProgress): string {
   const homework: unknown = JSON.parse(homeworkToJson(work));
@@ -29,7 +29,7 @@ export async function progressFromJson(text: string): Promise<SavedProgress | un
   const file = parsedObject(text);
   if (file?.format === 'faultline-homework') return { ...(await readHomework(file)), done: [] };
   if (file?.format !== format || !isTexts(file.done)) return undefined;
-  // Earlier versions saved no homework.
+  // A file may have only the completed lessons, without homework.
   if (file.homework === undefined) return { name: '', lessons: {}, done: file.done };
   return { ...(await readHomework(file.homework)), done: file.done };
 }
@@ -41,9 +41,9 @@ async function readHomework(file: unknown): Promise<Homework> {
 }
 
 /**
- * Adds the work of a file to that of the browser. A stage that either side has solved stays solved,
- * with that side's solution. Otherwise, the work of the browser counts as the later one. Adding the
- * same file again changes nothing.
+ * Merges the homework from a file into the homework stored in the browser. A stage that either has
+ * solved stays solved, with that solution. Otherwise, the browser's version counts as the newer
+ * one. Merging the same file again changes nothing.
  */
 export function mergeWork(own: LessonWork, loaded: LessonWork): LessonWork {
   return mergeRecords(own, loaded, (one, other) => mergeRecords(one, other, mergeStage));

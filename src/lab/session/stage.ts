@@ -30,10 +30,9 @@ function deliveredBy(action: Action | undefined): string | undefined {
 }
 
 /**
- * The indices of the messages in flight that say nothing about what can happen next, in a network
- * that keeps messages: those that their receiver ignores, unless they are new. A failure doesn't
- * bring them back: a message that can't arrive is judged by the last state in which it could.
- *
+ * The indices of the messages that no longer matter, in a network that keeps delivered messages:
+ * those that their receiver ignores, unless they are new. A message that a failure blocks is judged
+ * by the last state in which it could arrive. ¶
  * @param isIdleShown - Whether a message that changes nothing, but was never delivered, is still of
  *   interest.
  */
@@ -66,10 +65,9 @@ function canArrive(step: Step, message: Envelope): boolean {
 }
 
 /**
- * A step, as sentences for an audience. Empty for an initial state.
- *
- * @param beat - While the cause travels, the picture doesn't show the effects yet, so the caption
- *   doesn't either.
+ * A step, as sentences for an audience. Empty for an initial state. ¶
+ * @param beat - The phase of the step's animation. In the phase `cause`, the caption leaves out the
+ *   effects, as the picture does.
  */
 export function captionOf(step: Step, beat?: Beat): string {
   const whole = step.isTaken() ? briefSentence(step, step.before.looks, step.looks) : '';
@@ -84,7 +82,7 @@ interface StillOptions {
 }
 
 /**
- * The state after a step as an SVG document, with the looks of its processes and the signs of a
+ * Draws the state after a step as an SVG document, with its processes and the marks of any
  * violation.
  */
 export function stillPicture(

@@ -113,7 +113,7 @@ export function livenessStatus(way: readonly Step[], name: string): LivenessStat
   }
   for (const { start, judged } of cycles.slice(0, -1)) {
     if (judged?.kind === 'unfair') return { kind: 'unfair', start, to: judged.to };
-    // A property without a single event to wait for is met by the cycle itself.
+    // A property that waits for no particular event is met by the cycle as a whole.
     if (judged?.kind === 'kept' && asked === undefined)
       return { kind: 'met', step: way.length - 1 };
   }
@@ -141,10 +141,9 @@ export function judgedOnCycle(
 const typicalStepsMax = 40;
 
 /**
- * A run that violates a liveness property and begins with one of the spec's situations, which say
- * more than the shortest run. After the situation, nothing fails and nothing is repaired, and the
- * other actions take turns.
- *
+ * Finds a run that violates a liveness property and begins with one of the spec's prepared
+ * scenarios (`situations`), which is more instructive than the shortest run. After the scenario,
+ * nothing fails and nothing is repaired, and the other actions take turns. ¶
  * @param start - A run whose initial state is selected.
  */
 export function typicalStarvation(start: Run, name: string): Run | undefined {

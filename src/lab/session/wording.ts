@@ -127,7 +127,7 @@ export const kindWords: Readonly<Record<Judgement['property']['kind'], string>> 
   ltl: 'LTL',
 };
 
-/** The owner of values that are derived from the whole state. */
+/** The name shown in place of a process for values that are derived from the whole state. */
 export const derived = 'derived';
 
 /**

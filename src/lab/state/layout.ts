@@ -81,7 +81,7 @@ export function shownPanes(usual: readonly string[] = namedPanes()): readonly st
 export function showOnly(ids: readonly string[] = []): void {
   const all = namedPanes();
   const isAll = !all.some((id) => ids.includes(id));
-  // The logs are a part of the picture.
+  // The `scene` pane alone also needs the `network` pane, whose picture has the logs.
   const shown = ids.includes('scene') && ids.length === 1 ? [...ids, 'network'] : ids;
   hidden.value = new Set(isAll ? [] : all.filter((id) => !shown.includes(id)));
   // Open the tab of the last pane in the list, because a lesson lists its newest pane last.
@@ -106,10 +106,13 @@ export const isNarrow = matching('(max-width: 640px)');
 /** Whether the window has room for a table beside the picture. */
 export const isWide = matching('(min-width: 1200px) and (min-height: 500px)');
 
-/** Whether the panes of all tabs are on the page. */
+/** Whether the panes of all tabs are shown at once. */
 export const isUnfolded = computed(() => (hasAllPanes.value && !isGuided.value) || isPrinted.value);
 
-/** Whether the page is as a new reader sees it. A lesson and a link can choose other panes. */
+/**
+ * Whether the page has the default layout for new readers. A lesson or a link can choose other
+ * panes.
+ */
 export const isSimple = computed(
   () => !isUnfolded.value && lessonPlace.value === undefined && hidden.value.size === 0,
 );

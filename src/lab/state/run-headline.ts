@@ -5,7 +5,10 @@ import { harmClaim, isTradeOff, mainAmong } from './what-goes-wrong.ts';
 
 /** What the top of the page says about the reader's own run. */
 export interface RunHeadline {
-  /** Undefined if the run is neither safe nor harmful. */
+  /**
+   * The color of the headline: `good` if the run is safe, `bad` if it has gone wrong, and otherwise
+   * undefined.
+   */
   readonly tone: 'good' | 'bad' | undefined;
   /** The result in a few words: `Safe so far`. */
   readonly word: string;
@@ -13,7 +16,7 @@ export interface RunHeadline {
   readonly claim: string;
   /** The name of the property that holds, if `claim` states one. */
   readonly kept?: string | undefined;
-  /** The step that `word` names as the one that did harm. */
+  /** The step at which the run went wrong, if `word` names one. */
   readonly harmful?: Step | undefined;
 }
 
@@ -26,8 +29,9 @@ interface RunContext {
 }
 
 /**
- * Judges a run up to a step. It names one property: the one that the removed rule protects, or else
- * the latest harm, a trade-off, or the main safety property.
+ * Makes the headline for a run up to a step. It names one property: the one that the mutation
+ * targets, else the latest one violated, else one that the protocol gives up by design, else the
+ * main safety property.
  */
 export function runHeadline(step: Step, { chosen, starved = [] }: RunContext = {}): RunHeadline {
   const { model, depth } = step;
@@ -63,8 +67,8 @@ function safeHeadline({ model, judged, looks: { outage } }: Step): RunHeadline {
   );
   const name = mainAmong(model, kept);
   const main = model.properties[name ?? ''];
-  // An outage doesn't mean that nothing completes: earlier votes still count, and a mutation may
-  // need fewer.
+  // Name the outage without claiming that nothing can complete: earlier votes still count,
+  // and a mutation may need fewer votes.
   if (main !== undefined && outage !== undefined) {
     return { tone: undefined, word: 'Safe so far', claim: `${capitalized(outage)}.` };
   }

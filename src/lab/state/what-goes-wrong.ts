@@ -34,8 +34,8 @@ export interface Searched {
 const furtherKinds = ['pause', 'crash', 'partition'] as const;
 
 /**
- * Budgets for a model that holds: one pause, one crash and one partition, each alone, unless the
- * model has it or leaves it out.
+ * The fault budgets to try after a model has passed: one pause, one crash and one partition, each
+ * alone. Kinds that the model already allows or rules out are skipped.
  */
 export function furtherFailures(model: Model): readonly Settings['budgets'][] {
   const allowed = linkedBudgets.filter(({ kind }) => (budgetOf(model, kind)?.max ?? 0) !== 0);
@@ -53,8 +53,8 @@ export function unmodeledFailures(model: Model): readonly string[] {
 }
 
 /**
- * Budgets for a model that has too many states: each of its failures once, and alone. The model has
- * these runs, too.
+ * The fault budgets to try if a model has too many states: each of its failures once, and alone.
+ * Their runs are a subset of the model's runs.
  */
 export function fewerFailures(model: Model): readonly Settings['budgets'][] {
   const allowed = linkedBudgets.flatMap(({ kind, name }) => {
@@ -80,7 +80,7 @@ export function worstFound<One extends Searched>(searches: readonly One[]) {
       const isAimed = name === protocol.mutations[mutation]?.violates;
       const isKnown = expected === 'violated' && !isAimed;
       const isEndless = trace.cycleStart !== undefined;
-      // Starvation in the model itself says more than starvation after a further failure.
+      // Prefer a liveness violation in the model itself to one that needs an extra failure.
       const rank = isAimed ? 0 : isEndless ? 3 + order + Number(isKnown) / 2 : 1 + Number(isKnown);
       return { searched, property, trace, isKnown, isEndless, rank, place };
     });
@@ -89,8 +89,8 @@ export function worstFound<One extends Searched>(searches: readonly One[]) {
 }
 
 /**
- * Whether the protocol gives up a property by design in this model, so that its violation is no
- * harm.
+ * Whether the protocol gives up a property by design in this model, so that a violation is not a
+ * bug.
  */
 export function isTradeOff(model: Model, name: string): boolean {
   const { protocol, mutation = '' } = model;
@@ -109,7 +109,9 @@ export function isProven({ checked: { ending, verdict } }: Searched): boolean {
   return ending === 'complete' && (verdict === 'holds' || verdict === 'holds in bounds');
 }
 
-/** Whether a check is proven, or would be if the bound that it has chosen were declared. */
+/**
+ * Whether a check has proved its model, at least within a bound that the check has chosen itself.
+ */
 export function isExhausted(searched: Searched): boolean {
   return isProven(searched) || searched.checked.chosen !== undefined;
 }
@@ -179,8 +181,8 @@ export function headlineOf(whole: Searched, others: readonly Searched[]): Headli
 }
 
 /**
- * What the first search with a bound of its own has covered. Undefined if no search has chosen a
- * bound.
+ * Describes the coverage of the first search that had to choose its own bound. Undefined if none
+ * had to.
  */
 function offerAmong(
   whole: Searched,
@@ -208,7 +210,10 @@ function untriedInAll(searches: readonly Searched[]): readonly string[] {
   return common.filter((kind) => kind !== 'restarts' || !common.includes('crashes'));
 }
 
-/** The headline for a run that violates a property: its harm, and what it takes. */
+/**
+ * The headline for a run that violates a property: what goes wrong, and the steps and failures that
+ * are needed for it.
+ */
 export function harmHeadline(
   model: Model,
   name: string,
@@ -226,8 +231,7 @@ export function harmHeadline(
 }
 
 /**
- * The harm of a violation as a sentence, and the outage that explains it.
- *
+ * A sentence on what goes wrong in a violation, with the outage that explains it, if any. ¶
  * @param stuck - A step in the cycle of a run that never ends.
  */
 export function harmClaim(model: Model, name: string, stuck?: Step): string {
@@ -310,7 +314,8 @@ function statesText({
   model,
   checked: { distinct, symbolic, ending, isReduced, bound },
 }: Searched): string {
-  // A complete search names its bound in `repeats`.
+  // Name the bound only for an incomplete search. A complete one already names it in its `repeats`
+  // text.
   if (bound !== undefined && ending !== 'complete')
     return `all runs ${model.protocol.constraint ? "within the model's bounds " : ''}${runsText(bound)}, ${settingText(model)}`;
   const count = BigInt(symbolic?.states ?? distinct).toLocaleString('en');

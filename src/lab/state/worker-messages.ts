@@ -52,17 +52,19 @@ export interface AnswerLimits {
 /** The answer to "Can it go wrong?", as the top of the page shows it. */
 export interface Headline {
   readonly word: 'Yes' | 'No' | 'Not known yet';
-  /** The property that holds or the harm, as a sentence; empty if it is not known. */
+  /**
+   * A sentence on the property that holds, or on what goes wrong. Empty if the answer is not known.
+   */
   readonly claim: string;
   /** What the answer is limited to: `with 3 servers`. */
   readonly scope?: string;
-  /** What the answer rests on, in a line. */
+  /** One line on what was checked to get the answer. */
   readonly line: string;
   /** Everything that was checked, in paragraphs. */
   readonly details: readonly string[];
   /** The link to a run that goes wrong, and the property that it violates. */
   readonly run?: { readonly link: string; readonly property: string };
-  /** For a No, the further failures that it covers, each with its own line. */
+  /** If the answer is "No": the extra failures that were also checked, each with a line of text. */
   readonly covered?: readonly (Pick<Settings, 'budgets'> & { readonly line: string })[];
   /** Whether a search with a higher limit could tell more. */
   readonly hasMore?: boolean;
@@ -71,7 +73,10 @@ export interface Headline {
   readonly accept?: Acceptance;
 }
 
-/** The line and the options that accept a bound. */
+/**
+ * How to declare a bound that a check has chosen: a line for the protocol, and the equivalent
+ * command-line options.
+ */
 export type Acceptance = Pick<BoundOffer, 'line' | 'acceptWith' | 'isRaised'>;
 
 /** A bound that a check has chosen, and within which it has found no violation. */
@@ -126,8 +131,8 @@ export interface CheckedModel extends Omit<SearchCounters, 'liveness'> {
    */
   readonly isReduced?: boolean;
   /**
-   * How many repeated messages the verdict covers, in sentences; undefined if the search had every
-   * state.
+   * Sentences on how many copies of a resent message the verdict covers. Undefined if the search
+   * covered every state.
    */
   readonly repeats?: string | undefined;
   /** The unexercised parts of the spec, in a sentence; undefined if there are none. */
@@ -135,13 +140,16 @@ export interface CheckedModel extends Omit<SearchCounters, 'liveness'> {
   /** The transitions that are never taken, by role; empty if the exploration was incomplete. */
   readonly untaken: Readonly<Record<string, readonly string[]>>;
   readonly leftOut?: LeftOut | undefined;
-  /** The runs that were all checked, if there are longer ones. */
+  /** The bound within which all runs were checked. Present only if the model has longer runs. */
   readonly bound?: CheckResult['bound'];
-  /** Present if the verdict is `unknown` only because nobody has declared this bound. */
+  /**
+   * The bound that the check has chosen. Present if the verdict is `unknown` only because the
+   * protocol doesn't declare that bound.
+   */
   readonly chosen?: ChosenBound | undefined;
   /** The kinds of faults that the model leaves out, such as `crashes`. */
   readonly untried?: readonly string[];
-  /** What qualifies the verdict. */
+  /** The warnings that weaken the verdict. */
   readonly doubts: readonly WordedDoubt[];
   readonly verdict: Verdict;
   readonly ending: CheckResult['ending'];

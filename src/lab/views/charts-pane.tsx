@@ -31,7 +31,8 @@ import { enabledHere, selectedNode } from '../../traces/simulation/run.ts';
 const picturesMax = 5;
 
 /**
- * The process in whose chart a transition was clicked that several actions take. Its list opens.
+ * The id of the process whose list of actions is open, because the reader clicked a transition that
+ * several actions can take.
  */
 const manyWays = signal<string | undefined>(undefined);
 

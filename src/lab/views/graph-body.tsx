@@ -85,7 +85,7 @@ interface ControlsProps {
   readonly graph: StateGraph | undefined;
 }
 
-/** The controls for the part and the look of the graph. */
+/** The controls for which states the graph shows, and how they are grouped and colored. */
 function GraphControls({ shown, drawn, graph }: ControlsProps) {
   return (
     <div class="graph-controls">

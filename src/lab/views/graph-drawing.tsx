@@ -32,7 +32,7 @@ export function GraphDrawing({ shown, looked, picture }: DrawingProps) {
     () => graphPictureSvg(picture, { id: 'lab-graph', isNumbered: true }),
     [picture],
   );
-  // Reset this before the reader can interact with the new picture.
+  // Reset the highlighted node before the reader can interact with the new picture.
   useLayoutEffect(() => {
     if (holder.current === null) return;
     pointAtNothing();

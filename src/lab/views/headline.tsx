@@ -31,7 +31,7 @@ import { MutationSelect } from './model-pane.tsx';
 
 interface VerdictProps {
   readonly shown: OpenProtocol;
-  /** The menu, and what is beside it. */
+  /** The page's menu and the buttons beside it. */
   readonly children?: ComponentChildren;
 }
 
@@ -80,7 +80,7 @@ export function VerdictHeadline({ shown, children }: VerdictProps) {
 function useRunHeadline(shown: OpenProtocol): RunHeadline {
   const { session } = shown;
   const node = selectedNode(session);
-  // The picture shows the state before a step until its message has arrived.
+  // While a message is still animated on its way, use the previous step, as the picture does.
   const step = beat.value === 'cause' ? (node.before ?? node) : node;
   const chosen = chosenProperty(session);
   return useMemo(() => {
@@ -91,8 +91,7 @@ function useRunHeadline(shown: OpenProtocol): RunHeadline {
 
 /**
  * The panel that says whether any run can go wrong, and what was checked. If the run on the page
- * goes wrong, only the headline names the harm.
- *
+ * goes wrong, only the headline says how. ¶
  * @param own - The headline beside it.
  */
 function OtherRuns({ shown, own }: VerdictProps & { readonly own: RunHeadline }) {
@@ -149,8 +148,8 @@ function OtherRuns({ shown, own }: VerdictProps & { readonly own: RunHeadline })
 }
 
 /**
- * Where an answer shows how to accept its bound. For a bundled spec, that goes into the details,
- * because the reader has no protocol to change.
+ * Decides where the answer shows how to declare a bound that the check has chosen. For a bundled
+ * spec, that goes into the details, because the reader has no protocol to change.
  */
 function acceptingParts({ accept, leftOut }: Headline, command: string, isBundled: boolean) {
   if (accept === undefined) return {};
@@ -187,7 +186,7 @@ function leavesConstraint({ path, stepper }: Step): boolean {
   try {
     return path.some(({ slots }) => !stepper.isWithinBounds(slots));
   } catch {
-    // The check reports an error in the constraint.
+    // Ignore an error in the constraint here, because the check reports it.
     return false;
   }
 }
@@ -217,8 +216,8 @@ function scopeOf(
 }
 
 /**
- * The answer for the open model, which is looked for if there is none. A run that goes wrong comes
- * first.
+ * The answer to "Can it go wrong?" for the open model. A violation in the reader's own run takes
+ * precedence. Without any answer, this starts a check.
  */
 function useVerdict(shown: OpenProtocol, harmful: Step | undefined): PageAnswer {
   const { entry, model, session } = shown;
@@ -248,10 +247,9 @@ export function headlineSize({ length }: { readonly length: number }): string {
 
 /**
  * The answer to "Can it go wrong?" if the reader's own run violates a property, which needs no
- * search.
- *
- * @param harmful - The step that the page's headline names. A run can do harm twice, and both must
- *   count the same steps.
+ * search. ¶
+ * @param harmful - The step that the page's headline names. A run can have several violations, and
+ *   the answer must refer to the same one as the headline.
  */
 function headlineOfRun(shown: OpenProtocol, harmful: Step | undefined): Headline | undefined {
   const found = decidingStepIn(shown);

@@ -7,7 +7,10 @@ import { Icon } from './header.tsx';
 import { comparisonNow } from './lesson-text.tsx';
 import { FittedPicture, PictureView } from './picture.tsx';
 
-/** Two ways in which the run of the main picture can end: with harm, and with its repair. */
+/**
+ * Two small pictures that compare endings of the lesson's run: one that goes wrong, and one with
+ * the fix.
+ */
 export function ComparisonPanels({ shown: { loaded } }: { readonly shown: OpenProtocol }) {
   const place = lessonPlace.value;
   const endings = useMemo(

@@ -28,7 +28,7 @@ interface PlaceProps {
   readonly place: LessonPlace;
 }
 
-/** Whether a story has told its last part. What it has shown is then the headline. */
+/** Whether a lesson's story has ended. The headline then shows its conclusion. */
 const isConcluded = computed(() => storyNow.value?.isOver === true && storyNow.value.parts > 0);
 
 /**
@@ -167,7 +167,8 @@ export function ContinueButton({ place }: PlaceProps) {
   const leave = () => {
     if (isStageOver.value) nextStage(place);
     else beginStage(place.lesson, place.stage);
-    // This button disappears, and an answer may have pushed the headline up.
+    // Move the focus to the title, because this button disappears, and the title may have scrolled
+    // out of view.
     document.getElementById('lesson-title')?.focus({ preventScroll: true });
     scrollTo(0, 0);
   };

@@ -49,7 +49,7 @@ export function LessonList({ shown }: { readonly shown: OpenModel }) {
   );
 }
 
-/** The task about the open model, while no lesson is taken. */
+/** The pane with the exercise for the open model, shown while no lesson is open. */
 export function TaskPane() {
   const place = currentPlace.value;
   const stage = place?.lesson.stages[0];

@@ -29,7 +29,10 @@ const isAnswerWrong = computed(() => {
   return stage !== undefined && answer !== undefined && !isRightAnswer(stage, answer.text);
 });
 
-/** The comparison that has taken the place of the actions or choices. */
+/**
+ * The pair of alternative endings that replaces the list of actions or choices once a stage is
+ * over.
+ */
 export const comparisonNow = computed(() =>
   isGuided.value && isStageOver.value && !isAnswerWrong.value
     ? stageNow.value?.comparison
@@ -43,8 +46,8 @@ export const comparisonNow = computed(() =>
 export const hasFoot = computed(() => isNarrow.value && !isPresented.value);
 
 /**
- * What a stage has shown, once it is over. It is red for a wrong answer, and not green if it tells
- * of harm.
+ * The conclusion of a stage, shown once the stage is over. It is red for a wrong answer, neutral if
+ * it describes something going wrong, and otherwise green.
  */
 export function StageOutcome() {
   const place = currentPlace.value;
@@ -140,8 +143,8 @@ export function GlossaryText({ text }: { readonly text: string }) {
 }
 
 /**
- * A text in which a process has the hue of the picture, if that stands for the process and not for
- * a term.
+ * Colors the names of processes in a text as in the picture, unless the picture's colors stand for
+ * something else, such as election terms.
  */
 function withNamesInColor(text: string): ComponentChildren {
   const session = open.value?.session;

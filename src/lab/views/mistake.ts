@@ -9,8 +9,8 @@ import { alarmsAt, lessonPlace, type OpenProtocol } from '../state/lab.ts';
 import { looksAt } from './words.tsx';
 
 /**
- * The first mistake of a mutation in the branch. A lesson points it out only after the damage, so
- * that it gives nothing away.
+ * The first step of the branch in which the mutated protocol departs from the correct one. A lesson
+ * reveals it only after the violation, so that it gives nothing away.
  */
 export function shownMistake({ session }: Pick<OpenProtocol, 'session'>): Mistake | undefined {
   const tip = tipOf(session);

@@ -184,7 +184,8 @@ function BudgetField({ shown: { settings }, budget }: BudgetFieldProps) {
 const firstRulesCount = 5;
 
 /**
- * Removes a rule from the protocol, or puts it back. The rules that lessons are about come first.
+ * The menu that applies a mutation, which removes a rule from the protocol, or restores the
+ * original. Mutations that lessons use come first.
  */
 export function MutationSelect({ shown: { settings, loaded } }: { readonly shown: OpenModel }) {
   const mutations = Object.entries(loaded.protocol.mutations);
@@ -220,8 +221,8 @@ export function MutationSelect({ shown: { settings, loaded } }: { readonly shown
 }
 
 /**
- * The effect of the chosen mutation. In a lesson, whose headline has no such choice, the choice is
- * here.
+ * Shows the effect of the chosen mutation. During a lesson, it also has the menu of mutations,
+ * which is otherwise in the headline.
  */
 function MutationChooser({ shown }: { readonly shown: OpenModel }) {
   const broken = shown.loaded.protocol.mutations[shown.settings.mutation ?? ''];

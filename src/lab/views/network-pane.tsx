@@ -61,7 +61,7 @@ export function NetworkPane({ shown }: { readonly shown: OpenProtocol }) {
   );
 }
 
-/** The picture for an audience that chooses what happens. */
+/** The interactive picture of the presenter view, in which an audience chooses what happens. */
 export function ActingStage({ shown }: { readonly shown: OpenProtocol }) {
   return <StageView shown={shown} flying={flyingIn(shown)} />;
 }

@@ -152,8 +152,8 @@ let told: readonly unknown[] = [];
 
 interface ReachedProps {
   /**
-   * The style of the message: `wrong` for a wrong answer, and `sober` for a success that shows
-   * harm.
+   * The style of the message: `wrong` for a wrong answer, and `sober` for a solved task in which
+   * the protocol goes wrong.
    */
   readonly tone?: '' | 'wrong' | 'sober';
   readonly children: ComponentChildren;

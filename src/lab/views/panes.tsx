@@ -93,7 +93,8 @@ for (const [id, entry] of Object.entries(panes)) paneTable.set(id, entry);
 for (const id of ['branches', 'export']) paneTable.set(id, { tab: 'Steps' });
 
 /**
- * The picture with its data and its sentence. Beside it are the tabs, and what the reader can do.
+ * The body of the lab: the picture with its data and caption and, beside it, the tabs and the
+ * reader's possible moves.
  */
 export function Panes({ shown }: ShownProps) {
   const names = tabs.filter((tab) => panesOf(shown, tab).length > 0);
@@ -135,8 +136,8 @@ function hasData(shown: OpenProtocol): boolean {
 }
 
 /**
- * The processes with their messages or, if they have logical clocks, their events. Vectors start
- * with the events.
+ * The main picture: the processes with their messages or, for a protocol with logical clocks, a
+ * diagram of their events. With vector clocks, the diagram is the default.
  */
 function MainPicture({ shown }: ShownProps) {
   const place = lessonPlace.value;

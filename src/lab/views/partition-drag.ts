@@ -25,7 +25,7 @@ interface Drag {
   readonly node: number;
 }
 
-/** The message and choices after a drag. */
+/** What a finished drag leaves on the page: a message, and the partitions to choose from. */
 interface Left {
   readonly says: string;
   readonly cuts: readonly PossiblePartition[];
@@ -35,10 +35,9 @@ interface Left {
 const shortest = 24;
 
 /**
- * Partitions the network by dragging: processes away from the others, or a line between them. Touch
- * can only drag processes, because it scrolls elsewhere. Outside lessons, a wall that the model
- * doesn't allow changes the model.
- *
+ * Lets the reader partition the network by dragging processes away from the others, or by drawing a
+ * line between them. On a touch screen, only processes can be dragged, because other drags scroll.
+ * Outside lessons, a partition that the model doesn't allow changes the model. ¶
  * @returns undefined if there can be no partition.
  */
 export function usePartitionDrag(shown: OpenProtocol, picture: InFlightPicture) {

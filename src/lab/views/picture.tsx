@@ -5,8 +5,8 @@ import { pngOf, downloadFile } from '../commands/export.ts';
 import { notices, problemOf, shownTheme } from '../state/page.ts';
 
 /**
- * Updates a picture in place. Unchanged parts keep their elements, and so their focus and motions.
- * A process takes on its new look, so that its fill and its bar change smoothly.
+ * Updates an SVG picture in place. Unchanged parts keep their DOM elements, so focus and animations
+ * survive. A changed process keeps its element too, so its color and progress bar change smoothly.
  */
 export function PictureView({ picture }: { readonly picture: SvgElement }) {
   return useMemo(() => {

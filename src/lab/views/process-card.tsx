@@ -88,7 +88,10 @@ function NoRestart({ shown, id }: Omit<ProcessCardProps, 'picture'>) {
   );
 }
 
-/** A figure has no room for the card: a click crashes a process, and another restarts it. */
+/**
+ * Crashes a running process, or restarts a crashed one. An embedded figure does this on a click,
+ * because it has no room for the process's menu.
+ */
 function crashOrRestart(id: string): void {
   const restart = movesHere.value.findIndex(({ action }) => verbOf(action, id) === 'Restart');
   if (restart >= 0) takeAction(restart);
@@ -120,6 +123,6 @@ function verbOf(action: Action, id: string): string | undefined {
   if (action.kind === 'stimulus') return `Request: ${stimulusText(action.event)}`;
   if (action.kind === 'timeout') return `Time out: ${action.timer}`;
   if (action.kind === 'restart') return action.amnesia ? 'Restart without its data' : 'Restart';
-  // Crashes in the middle of a step are among the failures.
+  // A crash in the middle of a step is offered in the Failures pane instead.
   return action.kind === 'crash' && action.during !== undefined ? undefined : verbs[action.kind];
 }

@@ -44,7 +44,7 @@ export function ProgressFiles({ lessons }: { readonly lessons: readonly string[]
             onChange={({ currentTarget }) => {
               const file = currentTarget.files?.[0];
               if (file !== undefined) void load(file, lessons);
-              // Otherwise, choosing the same file again does nothing.
+              // Clear the input, so that choosing the same file again fires another event.
               currentTarget.value = '';
             }}
           />

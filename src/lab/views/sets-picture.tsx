@@ -7,7 +7,7 @@ import type { LessonPlace } from '../state/lab.ts';
 import { keepInTab, tabValue } from '../state/page.ts';
 import { FittedPicture, PictureView } from './picture.tsx';
 
-/** The members of the two sets, and their stage. */
+/** The members of each of the two sets that the reader arranges. */
 type Sets = readonly [readonly string[], readonly string[]];
 const sorted = signal<{ readonly at: string; readonly sets: Sets }>({ at: '', sets: [[], []] });
 

@@ -63,7 +63,7 @@ export function EventDiagram({ shown }: { readonly shown: OpenProtocol }) {
   const node = selectedNode(shown.session);
   const [chosen, choose] = useState<readonly Step[]>([]);
   const { path } = node;
-  // In another branch, the same numbers are other events.
+  // Drop the chosen events that aren't on the current branch.
   const [last, before] = chosen.filter((step) => path[step.depth] === step);
   const all = clockRun(node, {}, last?.depth ?? 0);
   const run = { ...all, compared: all.events.find(({ step }) => step === before?.depth) };

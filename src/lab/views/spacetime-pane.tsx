@@ -42,7 +42,7 @@ function Diagram({ shown, width }: { readonly shown: OpenProtocol; readonly widt
   const node = selectedNode(shown.session);
   const causes = useMemo(() => causality(trace), [trace]);
   const runs = useMemo(() => localRuns(trace), [trace]);
-  // The run with the selected step is expanded.
+  // Don't collapse the group of local steps that contains the selected step.
   const open = isCollapsed.value
     ? runs.find(({ from, until }) => from <= node.depth && node.depth <= until)
     : 'all';

@@ -23,8 +23,8 @@ interface LayerProps {
 }
 
 /**
- * What moves while time passes between two steps: rings and bars run down, and heartbeats travel or
- * bounce.
+ * The animations between two steps while simulated time passes: timers count down as rings and
+ * bars, and heartbeats travel or bounce off a blocked route.
  */
 export function PassingLayer({ picture }: LayerProps) {
   const layer = useRef<SVGSVGElement>(null);

@@ -97,7 +97,7 @@ export function ViolationText({ shown }: StageProps) {
   );
 }
 
-/** The attributes that start the animations for the current phase of a step. */
+/** The SVG attributes that start the animations for the current phase of a step. */
 function playedIn({ width, height }: InFlightPicture) {
   return {
     'data-beat': beat.value,
@@ -109,7 +109,7 @@ interface DrawnProps extends StageProps {
   readonly room: DrawingArea;
 }
 
-/** Draws the state for the current beat. */
+/** Draws the picture for the current phase of the step's animation. */
 function useDrawing({ shown, flying, room }: DrawnProps) {
   const { model, session, entry } = shown;
   const node = selectedNode(session);
@@ -168,8 +168,8 @@ function useDrawing({ shown, flying, room }: DrawnProps) {
 }
 
 /**
- * Where the logs are: in a grid if it fits, unless a lesson doesn't ask for it. The live cluster of
- * a front page has none.
+ * Where to draw the logs of the processes: in a grid if it fits, and in a lesson only if the lesson
+ * asks for them. The front page's live cluster shows none.
  */
 function logsPlace(isOperable: boolean, { width }: DrawingArea): InFlightDetails['logs'] {
   if (isFigure && isOperable) return 'elsewhere';

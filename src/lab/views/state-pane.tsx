@@ -172,7 +172,7 @@ function named(data: unknown, step: Step): unknown {
   try {
     return JSON.parse(withNames(JSON.stringify(data), looksAt(step)));
   } catch {
-    // A name with a quote has made the JSON invalid, so the data stays as it is.
+    // Keep the original data if a name with a quote has made the JSON invalid.
     return data;
   }
 }

@@ -144,8 +144,8 @@ function Marks({ shown: { session }, width }: { shown: OpenProtocol; width: numb
 }
 
 /**
- * How far each name is from the middle of its mark, in pixels. The more important get room first,
- * and some get none.
+ * The offset of each label from the middle of its mark, in pixels. More important labels are placed
+ * first, and labels without room are left out.
  */
 function nameShifts(
   marks: readonly TimelineMark[],

@@ -6,8 +6,8 @@ import { inWordsOfLesson } from '../commands/lesson.ts';
 import { lessonPlace } from '../state/lab.ts';
 
 /**
- * How the processes look in the picture after a step. Every pane takes its names and hues from
- * here.
+ * The appearance of the processes in the picture after a step. All panes take the names and colors
+ * of processes from here.
  */
 export function looksAt(step: Step): StateLooks {
   return looksInLesson(lessonPlace.peek()?.lesson, step, lessonPlace.peek()?.stage);

@@ -75,7 +75,9 @@ export function MoveButtons({ shown }: { readonly shown: OpenProtocol }) {
   );
 }
 
-/** Shows or hides the list of the steps that can happen next. Time stands still for it. */
+/**
+ * Shows or hides the list of the steps that can happen next. Opening the list stops simulated time.
+ */
 function ListSwitch() {
   const isOpen = areActionsListed.value && playing.value !== 'time';
   const change = () => {
