@@ -25,11 +25,13 @@ const roundsShownMax = 2;
 const lastStepsShown = 2;
 
 /**
- * Finds the rounds that differ only in their ids and counts, such as the hundred writes before a
- * snapshot.
+ * Finds stretches of a trace that repeat with only other ids and counts, such as the hundred writes
+ * before a snapshot, so that each can be folded into one line.
  *
- * @param roundStart - The number of steps before the round of a livelock, which is never folded.
- * @param idle - The folds already made for rounds without effect. Their steps are ignored here.
+ * @param roundStart - The number of steps before the last iteration of a livelock, which is never
+ *   folded.
+ * @param idle - The folds already made for repetitions without effect. Their steps are ignored
+ *   here.
  */
 export function countingFolds(
   trace: Trace,

@@ -5,7 +5,7 @@ import type { StepTextOptions } from './step-text.ts';
 import { fittedValueText, valueText } from './value-text.ts';
 import { glyphsFor, hang, onOneLine, widthOf, wrap } from './text-layout.ts';
 
-/** A brief text lists only the last calls. */
+/** The maximum number of calls in a brief text, which lists the last ones. */
 const briefCallsMax = 12;
 
 /**

@@ -27,8 +27,8 @@ export interface Fold {
 const foldedMin = 4;
 
 /**
- * Finds the rounds that repeat, without effect or with other numbers. Only steps that the reader
- * has seen before are folded.
+ * Finds the repeated stretches of a trace that can be folded into one row: those without effect,
+ * and those that differ only in numbers. The first occurrence of a step is never folded.
  *
  * @returns Nothing for a trace without a property, in which any step may matter, and for a run of
  *   programs, whose variables are not in the trace.
@@ -67,7 +67,7 @@ function driftFolds({ steps, model, cycle }: Trace): readonly Fold[] {
 }
 
 /**
- * The rounds that return to their first state, apart from the time that has passed, such as polls
+ * Finds the loops of a trace that return to their first state except for the time, such as polls
  * that find nothing.
  */
 function idleFolds(trace: Trace, reasons: Reasons): readonly Fold[] {
@@ -119,7 +119,10 @@ function isRoutine(step: TakenStep, reasons: Reasons): boolean {
   );
 }
 
-/** The longest sequences of rounds among some steps. The last round may be incomplete. */
+/**
+ * Finds the longest stretches of these steps in which a loop repeats. The last iteration may be
+ * incomplete.
+ */
 function foldsIn(steps: readonly TakenStep[], reasons: Reasons): readonly Fold[] {
   const keys = [steps[0]!.before, ...steps].map(({ state }) => stateKey(state));
   const lastVisits = new Map(keys.map((key, at) => [key, at]));
@@ -142,8 +145,8 @@ function foldsIn(steps: readonly TakenStep[], reasons: Reasons): readonly Fold[]
 }
 
 /**
- * Whether a step may matter to the property: it changes a context, or the property read more of its
- * process than data.
+ * Whether a step may matter to the property: it changes a context, or the property read the chart
+ * state or messages of the step's process.
  */
 function mayMatter(
   { taken: { action, changes } }: TakenStep,

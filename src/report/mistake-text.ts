@@ -15,7 +15,10 @@ import { changesInside, fittedValueText, unquoted, valueText } from './value-tex
  * correct protocol.
  */
 interface MistakeWording {
-  /** Uses the states and data of the protocol's looks, as its pictures do. */
+  /**
+   * Whether to use the state names and data that pictures show, from the protocol's `looks`,
+   * instead of the raw fields.
+   */
   readonly isPictured?: boolean | undefined;
   /** Names only the first difference. */
   readonly isBrief?: boolean;
@@ -153,7 +156,7 @@ function dataPhrases(actual: Conduct, correct: Conduct, isPictured: boolean): re
   const only = (lines: typeof is, others: typeof is) =>
     lines.filter((line) => !others.includes(line)).join(' and ');
   const nested = values.filter((value) => !plain.includes(value));
-  // Pictures show a list or a record as JSON only if the protocol's looks don't show the
+  // In a picture, omit the JSON of a list or record if the protocol's `looks` already show the
   // difference.
   if (isPictured && nested.length > 0 && only(should, is) !== '') {
     return plain.length > 0 ? phrasesOf(plain) : [phrase(only(should, is), only(is, should))];

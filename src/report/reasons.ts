@@ -17,7 +17,9 @@ import type { ChangedValue } from './value-text.ts';
 export interface Reasons {
   /** False for a trace that neither violates nor witnesses a property. */
   readonly hasProperty: boolean;
-  /** See `TraceExplanation`. */
+  /**
+   * If the trace ends with one iteration of a livelock, the number of steps before that iteration.
+   */
   readonly roundStart: number | undefined;
   /** Whether the first mistake of a mutation is among the steps from one number to another. */
   readonly hasMistake: (from: number, until?: number) => boolean;
@@ -27,19 +29,30 @@ export interface Reasons {
    */
   readonly pathsIn: (owner: string, key: string) => readonly KeyPath[];
   /**
-   * What a step tells the monitors that the property read: `observes applied(index=7)`. Step 0 is
-   * the start.
+   * The observations that a step passes to the monitors that the property has read, such as
+   * `observes applied(index=7)`. Step 0 is the start.
    */
   readonly observedIn: (step: number) => readonly string[];
   /** Whether the property read neither the chart state of a process nor any message. */
   readonly readsOnlyDataOf: (process: string) => boolean;
-  /** See {@link lookChanges}. */
+  /**
+   * The lines of data that a step changes in the drawing of its process. See {@link lookChanges}.
+   */
   readonly lookChangesIn: (step: TakenStep) => readonly string[];
-  /** The name that the protocol's looks give to the state of a process after a step, if any. */
+  /**
+   * The name that pictures show for the state of a process after a step, if the protocol's `looks`
+   * declare one.
+   */
   readonly lookStateOf: (process: string, step: number) => string | undefined;
-  /** The sentence of the scene of a textbook run that begins with a step. */
+  /**
+   * If the trace is a run that the protocol declares with scenes, the sentence of the scene that
+   * begins at this step.
+   */
   readonly sceneAt: (step: number) => string | undefined;
-  /** The `words` of looks for lists and records, by their JSON. */
+  /**
+   * The short names that the protocol's `looks` declare for lists and records, keyed by the JSON of
+   * the value.
+   */
   readonly words: ReadonlyMap<string, string>;
 }
 
@@ -96,8 +109,9 @@ export function reasonsOf(explanation: TraceExplanation = {}): Reasons {
 }
 
 /**
- * Collects the `words` that looks have for lists and records. Empty values are left out because
- * they are ambiguous, and so are values whose word changes along the trace.
+ * Collects the short names (`words`) that the protocol's `looks` declare for lists and records.
+ * Empty values are left out because they are ambiguous, and so are values whose word changes along
+ * the trace.
  */
 function wordsIn(stateLooks: readonly StateLooks[]): Reasons['words'] {
   const words = stateLooks
@@ -124,8 +138,8 @@ export function memoryChanges({ before, state }: TakenStep, { pathsIn }: Reasons
 }
 
 /**
- * The lines of data that a step changes in the look of its process. A restart shows all that has
- * survived the crash.
+ * The lines of data that a step changes in the drawing of its process. After a restart, these are
+ * all lines that survived the crash.
  */
 export function lookChanges(
   { taken: { action } }: TakenStep,
@@ -138,20 +152,24 @@ export function lookChanges(
 }
 
 /**
- * Whether the looks can replace the fields of contexts in a report. Looks may show only part of the
- * data, so the protocol also needs `sentences`.
+ * Whether a report can show the data that pictures show (`looks`) instead of the raw context
+ * fields. That data may be incomplete, so the protocol must also declare `sentences`.
  */
 export function isNarrated({ protocol }: Model): boolean {
   return Object.keys(protocol.sentences).length > 0;
 }
 
-/** Whether a text has the JSON of a record or a path into a list, which looks show better. */
+/**
+ * Whether a text contains the JSON of a record or a path into a list. The protocol's `looks` show
+ * such data more readably.
+ */
 export function isNested(text: string): boolean {
   return /\{|\.\d+\./.test(text);
 }
 
 /**
- * The data in the look of a process, and in the shared resource: `term 2`, `log: a (1) ✓, b (2)`.
+ * The data that pictures show for a process and for the shared resource, as texts such as `term 2`
+ * or `log: a (1) ✓, b (2)`.
  */
 export function lookTexts({ processes, resource }: StateLooks, process: string): readonly string[] {
   const { badge, cells, value } = withPrimitives(processes[process] ?? {});
@@ -186,7 +204,10 @@ function noted(text: string, note: string | undefined): string {
   return note ? `${text} (${note})` : text;
 }
 
-/** Data in which the words of looks replace lists and records. */
+/**
+ * Replaces the lists and records in a value by the short names that the protocol's `looks` declare
+ * for them.
+ */
 export function wordedValue(value: unknown, reasons: Reasons): unknown {
   if (reasons.words.size === 0 || !isObject(value)) return value;
   return JSON.parse(
@@ -195,8 +216,8 @@ export function wordedValue(value: unknown, reasons: Reasons): unknown {
 }
 
 /**
- * Replaces the JSON of lists and records in a text by the `words` of looks. The words from
- * {@link wordedValue} lose their quotes.
+ * Replaces the JSON of lists and records in a text by the short names that the protocol's `looks`
+ * declare. The words from {@link wordedValue} lose their quotes.
  */
 export function wordedText(text: string, { words }: Reasons): string {
   return [...words].reduce(

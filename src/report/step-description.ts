@@ -51,8 +51,8 @@ export interface DescribeOptions {
   /** How much to say. `list` by default. */
   readonly detail?: Detail;
   /**
-   * How the processes look around the step. A caption has their names, their words for states, and
-   * their harms.
+   * How the processes are drawn before and after the step. A caption takes its names of processes
+   * and states, and any damage, from here.
    */
   readonly names?: { readonly before: StateLooks; readonly after: StateLooks };
   /** The symbols to use. Unicode by default. */
@@ -145,7 +145,10 @@ export function describeStep(
 
 const noReasons = reasonsOf();
 
-/** Puts the values that the property read before other data, and adds monitors and looks. */
+/**
+ * Orders a step's effects so that the values that the property read come first, and adds the
+ * changes of monitors and of the data that pictures show.
+ */
 function withReasons(
   step: TakenStep,
   effects: readonly StepEffectText[],
@@ -175,7 +178,10 @@ function withReasons(
   ];
 }
 
-/** Whether a change such as `currentTerm=2` makes a line of a look such as `term 2` redundant. */
+/**
+ * Whether a change such as `currentTerm=2` says the same as a line from a picture, such as
+ * `term 2`.
+ */
 export function saysSame(change: string, line: string): boolean {
   return change
     .replace(/ ?= ?|:? \S+ (?:→|->) /, ' ')
@@ -200,8 +206,8 @@ export function effectTexts(
  * A step and its effects, in sentences for an audience: "server2 votes for server1. server1 is now
  * a leader." Names of events and timers are in backticks.
  *
- * @param before - How the processes look before the step. If a look has words for a state, they
- *   replace its name.
+ * @param before - How the processes are drawn before the step. A state's name in the picture
+ *   replaces its name in the chart.
  * @param after - How the processes look after the step.
  */
 export function briefSentence(
@@ -232,8 +238,8 @@ interface Wording {
   readonly monitor?: (name: string, before: string, after: string) => string;
   readonly data?: Notation;
   /**
-   * Whether looks stand in for long values in every step. Otherwise, they only go with values that
-   * the property read.
+   * Whether the data that pictures show replaces long values in every step. Otherwise, it is only
+   * added to values that the property read.
    */
   readonly hasAllLooks?: boolean;
   /** Whether a list that was emptied is left out, unless the property read it. */
@@ -248,7 +254,8 @@ const wordings: Record<Detail, (glyphs: Glyphs, names: DescribeOptions['names'])
     ...noteWording(),
     data: assignments(glyphs),
     hasAllLooks: false,
-    // In a lane, brackets mean the state of its process.
+    // Don't use brackets for a monitor's state, because on a lane they mean the state of the
+    // process.
     monitor: (name, _, after) => `monitor ${name}: ${after}`,
     messages: sentTypeTexts,
   }),
@@ -299,8 +306,8 @@ function changeEffects(
 }
 
 /**
- * Splits a ready-made server's texts for a change into those that the property read and the others.
- * The server may shorten a path: `job.owner=a` for `rows.job.owner=a`.
+ * Splits the texts that a built-in server model gives for a change into those that the property
+ * read and the others. The server may shorten a path: `job.owner=a` for `rows.job.owner=a`.
  */
 function dividedLike(own: ReturnType<typeof readValueTexts>, texts: readonly string[]) {
   const isOther = (text: string) =>
@@ -474,8 +481,8 @@ function captionWording(names: DescribeOptions['names']): Wording {
 }
 
 /**
- * Adds what only looks tell: why a message is refused, and the reasons, harms and outages that are
- * new.
+ * Adds the effects that only the protocol's `looks` describe: why a message is refused, and any new
+ * explanation of a state, damage or outage.
  */
 function withLooks(
   step: Effects | TakenStep,
@@ -530,8 +537,8 @@ const predicates = new Map([
 ]);
 
 /**
- * The votes that a look shows, to be told with a new state. The last reply alone may be a refusal,
- * and wouldn't explain that state.
+ * A phrase such as `, with 3 of 5 votes`, to follow a process's new state. The last reply alone may
+ * be a refusal, and wouldn't explain that state.
  */
 function votesText(look: ProcessLook): string {
   const votes = [withPrimitives(look).cells ?? []].flat().find(({ kind }) => kind === 'votes');
@@ -541,7 +548,10 @@ function votesText(look: ProcessLook): string {
     : `, with ${count} of ${votes.items.length} ${votes.label ?? 'votes'}`;
 }
 
-/** The damage that the looks of a state show, and those of an earlier state don't. */
+/**
+ * The descriptions of damage, such as `client2's change is lost`, that the drawing of a state has
+ * and that of an earlier state doesn't.
+ */
 export function newHarms(before: StateLooks, after: StateLooks): readonly string[] {
   const known = harmsIn(before);
   return [...harmsIn(after)].filter((harm) => !known.has(harm));
@@ -582,7 +592,7 @@ export function rankedFields(
 }
 
 /**
- * Words the changes between two states like the effects of a step.
+ * Describes the changes between two states like the effects of a step.
  *
  * @param lacks - The words before a message that only the first state has. Such a message is left
  *   out by default.

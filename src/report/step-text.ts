@@ -34,10 +34,14 @@ export interface StepTextOptions extends TextOptions {
    */
   readonly stepRowsMax?: number | undefined;
   /**
-   * Shows the states and data of the protocol's looks instead of most fields, as its pictures do.
+   * Shows the state names and data that pictures show, from the protocol's `looks`, instead of most
+   * raw fields.
    */
   readonly isPictured?: boolean | undefined;
-  /** Shows the scenes of a textbook run instead of its steps. */
+  /**
+   * If the trace is a run that the protocol declares with scenes, shows those scenes instead of its
+   * steps.
+   */
   readonly isByScene?: boolean | undefined;
 }
 
@@ -142,8 +146,8 @@ export function clockTexts({ model, start, steps, recording }: Trace): readonly 
 }
 
 /**
- * Says from which input each process starts, by what tells it from the role's other inputs:
- * `valve starts with spring=worn`.
+ * Says which input each process starts with, naming only the fields that differ among the role's
+ * inputs: `valve starts with spring=worn`.
  */
 export function inputTexts(trace: Trace): readonly string[] {
   const owned = startInputs(trace).map(({ process, index, input }) => {
@@ -175,10 +179,10 @@ export function cycleText({ start, isCalmEnd }: TraceCycle, steps: number): stri
 const notAssumed = 'always enabled, but not assumed to be fair: ';
 
 /**
- * What could have ended a cycle, had the property assumed it, or else why the cycle is fair. The
- * trace has both.
+ * Explains the fairness of a cycle: which further assumption would have ended it, or else why it is
+ * fair.
  *
- * @param isBrief - Leaves out why the cycle is fair, which explains a verdict that is right.
+ * @param isBrief - Leaves out why the cycle is fair.
  * @returns One line, or none if the trace gives no reason.
  */
 export function fairnessTexts({ fairBecause }: TraceCycle, isBrief = false): readonly string[] {

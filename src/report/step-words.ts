@@ -243,7 +243,7 @@ export const actionStyles: { readonly [Kind in ActionKind]: ActionStyle<Kind> } 
   },
 };
 
-/** A partition into two sides is named for the smaller one. */
+/** The sentence for a partition. If there are two sides, it names only the smaller one. */
 function partitionSentence(partition: Partition): string {
   const [first = [], second = [], ...others] = partition.groups;
   if (partition.oneWay || others.length > 0) {
@@ -306,8 +306,8 @@ export function codedActionSentence(step: WordedStep): string {
 }
 
 /**
- * Replaces the ids of processes in a sentence by the names from their looks, and applies the looks'
- * `words`.
+ * Replaces the ids of processes in a sentence by their names in the picture, and applies the other
+ * replacements (`words`) of the protocol's `looks`.
  */
 export function withNames(sentence: string, looks: StateLooks): string {
   const { processes } = looks;
@@ -317,7 +317,8 @@ export function withNames(sentence: string, looks: StateLooks): string {
 }
 
 /**
- * A text with the `words` of all looks. Only whole words are replaced, so `v1` leaves `v10` alone.
+ * Applies the replacements (`words`) that the protocol's `looks` declare to a text. Only whole
+ * words are replaced, so `v1` leaves `v10` alone.
  */
 export function withWords(text: string, { processes }: StateLooks): string {
   let said = text;
@@ -371,8 +372,8 @@ export function actionText(step: WordedStep): string {
 }
 
 /**
- * A step in a list of the terminal: the sentence of the protocol, or else its label. A message has
- * both, for its fields.
+ * The name of a step in a list in the terminal: the protocol's sentence for it, or else its label.
+ * A step with a message gets both, because the label shows the fields.
  */
 export function stepName(step: WordedStep & Pick<Choice, 'label'>, { arrow }: Glyphs): string {
   const { action, label, says, command } = step;
@@ -411,7 +412,7 @@ export function readableLabel({
   return action.kind === 'tick' && action.drift === undefined ? tickText(action) : label;
 }
 
-/** From this many ticks on, a duration is easier to read. */
+/** From this many ticks on, a time is shown as a duration instead of a count of ticks. */
 const countedTicksMax = 100;
 
 /** A number of ticks as text: `3 ticks`, or `13.999 s` if the ticks are fine or many. */

@@ -117,9 +117,9 @@ export function glyphsFor(unicode: boolean): Glyphs {
 }
 
 /**
- * Breaks a text into lines between its words. A word that is longer than a line is broken behind a
- * comma, another sign or before a capital letter, if it has one. A number with groups of digits,
- * such as `10 340 352`, is one word.
+ * Breaks a text into lines between its words. A word that is longer than a line is broken after a
+ * comma or other punctuation, or before a capital letter, if it has one. A number with groups of
+ * digits, such as `10 340 352`, is one word.
  *
  * @param width - The maximum width of a line, at least that of two characters.
  * @param measure - The width of a text, by default in columns.
@@ -166,7 +166,7 @@ function pieces(word: string, width: number, measure: Measure): readonly string[
     const isBreak = /[^\p{L}\p{N}]$/u.test(character) || /^\p{Lu}/u.test(word.slice(end));
     if (isBreak) good = end;
   }
-  // A break near the beginning would waste the line.
+  // Ignore break points near the start of the word, which would leave the line almost empty.
   const at = [word.lastIndexOf(',', end - 1) + 1, good].find((one) => one * 2 > end) ?? end;
   const rest = word.slice(at);
   return rest === '' ? [word] : [word.slice(0, at), ...pieces(rest, width, measure)];
@@ -279,7 +279,8 @@ export function escapeOf(character: string): string {
 /** Quotes a word of a command for the shell, if necessary. */
 export function shellWord(word: string): string {
   if (/^(?!#)[\w./:=@%+,#-]+$/.test(word)) return word;
-  // Any shell reads double quotes, those of Windows too, but some signs keep their meaning in them.
+  // Prefer double quotes, which Windows shells read too, unless the word has characters that stay
+  // special inside them.
   const isPlain = !/["$`!]|\\\\|\\$/.test(word);
   return isPlain ? `"${word}"` : `'${word.replaceAll("'", "'\\''")}'`;
 }

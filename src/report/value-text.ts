@@ -54,7 +54,7 @@ const unmergedMax = 3;
 const readChangesMax = 40;
 
 /**
- * Words a changed value. This is the only rule that shortens one: a short value is written as a
+ * Describes a changed value, and is the only place that shortens one: a short value is written as a
  * whole, and a long one by the changes inside it, because long values often begin alike. The same
  * change in several entries is merged, as in `servers.{1,2}.term=2`, and what is still too much is
  * counted.
@@ -88,8 +88,8 @@ function innerChanges({ before, after }: ChangedValue): readonly InsideChange[] 
 }
 
 /**
- * Words a changed value of which a property read some paths. The changes along these paths are
- * never left out for their length.
+ * Describes a changed value of which a property read some parts, given by their paths. The changes
+ * along these paths are never left out for their length.
  */
 export function readValueTexts(value: ChangedValue, paths: readonly KeyPath[], notation: Notation) {
   const unlimited = { ...notation, briefWidth: undefined };
@@ -304,7 +304,8 @@ function insertedAndRemoved(
   const old = was.slice(start, was.length - end);
   const now = is.slice(start, is.length - end);
   if (Math.min(old.length, now.length) > alignedMax) return undefined;
-  // The length of a longest common subsequence of the rests from two indices on.
+  // `common[i][j]` is the length of a longest common subsequence of the two lists from the indices
+  // i and j on.
   const common = Array.from({ length: old.length + 1 }, () => new Int32Array(now.length + 1));
   for (let i = old.length - 1; i >= 0; i -= 1) {
     for (let j = now.length - 1; j >= 0; j -= 1) {

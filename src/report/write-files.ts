@@ -59,14 +59,15 @@ export function replaceFile(
 
 /** The file that a path leads to. Undefined if it must be written to directly. */
 function replaceable(path: string, disk: Disk): string | undefined {
-  // Another program may have the file behind such a path open.
+  // Write directly to paths such as `/dev/stdout`, because another program may have the underlying
+  // file open.
   if (/^\/(?:dev\/(?:fd\/|std)|proc\/)/.test(path)) return undefined;
   if (!disk.existsSync(path)) {
     const isLink = disk.lstatSync(path, { throwIfNoEntry: false }) !== undefined;
     return isLink ? undefined : path;
   }
   if (!disk.statSync(path).isFile()) return undefined;
-  // Replacing would succeed even for a read-only file.
+  // Check for write access first, because renaming would replace even a read-only file.
   disk.accessSync(path, disk.constants.W_OK);
   return disk.realpathSync(path);
 }
@@ -156,8 +157,8 @@ interface BackupDisk extends Pick<Disk, 'copyFileSync' | 'existsSync' | 'statSyn
 }
 
 /**
- * Copies a JSON file to {@link backupFolder} if a new text would change it. Nothing tells whether a
- * saved trace was edited.
+ * Copies a JSON file to {@link backupFolder} if a new text would change it. The copy is needed
+ * because there is no way to tell whether the user has edited a saved trace.
  *
  * @param next - Returns the new text.
  * @returns The path of the copy. Undefined if none is needed.

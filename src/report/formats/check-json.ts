@@ -38,19 +38,19 @@ export interface CheckJsonProperty extends Pick<
     /** A run that doesn't reach the goal within the bounds; null when there is none. */
     readonly trace: TraceFile | null;
     /**
-     * The fewest further steps until a run leaves the bounds. If they are many, the bounds aren't
-     * the likely cause.
+     * The fewest further steps until a run exceeds the model's bounds. A large number suggests that
+     * the bounds aren't why the goal is unreachable.
      */
     readonly stepsToBounds: number | null;
-    /** Present if the trace ends with one round of a wait that seems endless. */
+    /** Present if the trace ends with one iteration of a loop that seems to repeat forever. */
     readonly livelock?: Livelock;
   };
   /**
-   * Present if the property is violated at the moments that were tried, but may hold at others.
-   * `trace` is that run.
+   * Present if a timed model violates the property with the sampled timings, but the violation
+   * isn't confirmed for all timings.
    */
   readonly unconfirmed?: {
-    /** The run that violates the property at those moments. */
+    /** The run that violates the property with the sampled timings. */
     readonly trace: TraceFile | null;
   };
 }
@@ -88,7 +88,7 @@ interface Checked extends ModelJson {
   readonly spec: string;
   /** How long the command took. */
   readonly seconds: number;
-  /** The names of the properties that are not asked with these parameters and faults. */
+  /** The names of the properties that don't apply with these parameters and faults. */
   readonly notAsked: readonly string[];
   /**
    * Sentences about the faults, such as which properties they rule out, and why. Present only if
@@ -96,8 +96,8 @@ interface Checked extends ModelJson {
    */
   readonly notes?: readonly string[];
   /**
-   * The rules of the protocol's source that the model changes or leaves out. Present only if the
-   * protocol names some.
+   * The ways in which the model departs from the paper or other source of the protocol. Present
+   * only if the protocol names some.
    */
   readonly differs?: readonly string[];
 }
@@ -195,7 +195,7 @@ export interface CheckJson
    * interrupted a search of over 100,000 states.
    */
   readonly coverage: SpecCoverage | null;
-  /** What qualifies the verdict. Present only if something does. */
+  /** Warnings that the verdict may prove less than it seems to. Present only if there are some. */
   readonly doubts?: readonly WordedDoubt[];
 }
 
@@ -207,7 +207,10 @@ export interface AboutCheck {
   readonly spec: string;
 }
 
-/** Builds the JSON form of a check that is already explained. The public `checkJson` calls it. */
+/**
+ * Builds the JSON form of a check whose result already has its explanations. The public `checkJson`
+ * calls it.
+ */
 export function formatCheck(result: ExplainedCheck, about: AboutCheck): CheckJson {
   const { model } = result;
   return {

@@ -149,7 +149,7 @@ function isBalanced(text: string): boolean {
 export interface GraphJsonState {
   /** Counts from 0, nearest to the initial states first; the index in `states`. */
   readonly id: number;
-  /** Whether behaviors begin here. */
+  /** Whether this is an initial state. */
   readonly initial: boolean;
   /** The state in a few lines, for people. */
   readonly label: string;

@@ -18,8 +18,8 @@ interface Participant {
 }
 
 /**
- * Writes a trace that is already explained as a Mermaid sequence diagram. The public
- * `mermaidSequence` calls it.
+ * Writes a trace and its explanation as a Mermaid sequence diagram. The public `mermaidSequence`
+ * calls it.
  */
 export function wordMermaid(
   trace: Trace,
@@ -78,7 +78,7 @@ function cycleLines(cycle: TraceCycle, steps: number, over: string): readonly st
   return [...end, noteLine(over, [cycleText(cycle, steps), ...fairnessTexts(cycle)])];
 }
 
-/** Words that begin a line or a clause of a sequence diagram, in whatever case. */
+/** Mermaid's keywords for sequence diagrams, which it recognizes in upper or lower case. */
 const reserved = new Set(
   (
     'accdescr acctitle activate actor alt and as autonumber box break create critical deactivate ' +

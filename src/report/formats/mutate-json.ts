@@ -16,7 +16,10 @@ export interface MutateJson
   readonly counts: MutantCounts;
   /** The result for each mutant. */
   readonly mutants: readonly MutantJson[];
-  /** The larger sizes at which survivors were tried again. Empty if there was nothing to retry. */
+  /**
+   * The larger sizes at which surviving mutants were checked again. Empty if there was nothing to
+   * retry.
+   */
   readonly retries: readonly {
     /** The name of the size. */
     readonly size: string;
@@ -54,10 +57,11 @@ interface MutantJson extends Pick<
   readonly steps: number | null;
   /** Why the mutant's check was cut off, or the error that the mutant caused. */
   readonly why: string | null;
-  /** The reason that the spec's `survivors` give for this mutant, or null. */
+  /** The reason why the spec's `survivors` list allows this mutant to survive, or null. */
   readonly allowed: string | null;
   /**
-   * A shortest run that differs. The mutant's trace can be replayed once the entry is in the spec.
+   * A shortest run in which the mutant behaves differently from the original. To replay the
+   * mutant's trace, add `entry` to the spec's `mutations`.
    */
   readonly difference: {
     /** The run of the unchanged protocol. */

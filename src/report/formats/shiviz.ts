@@ -17,7 +17,7 @@ export type VectorClock = Readonly<Record<string, number>>;
 /** The regular expression with which ShiViz parses events, on the first line of the log. */
 const parser = String.raw`(?<host>\S*) (?<clock>{.*})\n(?<event>.*)`;
 
-/** Writes a trace that is already explained as a ShiViz log. The public `shivizLog` calls it. */
+/** Writes a trace and its explanation as a ShiViz log. The public `shivizLog` calls it. */
 export function wordShiviz(
   trace: Trace,
   property: TraceProperty | undefined,
@@ -33,7 +33,8 @@ export function wordShiviz(
   ]);
   const read = readSentence(trace, property, explanation);
   if (read !== '') lines.push(`${lines.pop()!}. ${read}`);
-  // The second line is the separator between executions. There is only one.
+  // ShiViz reads the second line as the separator between executions. It is empty, because the log
+  // has one execution.
   return [parser, '', ...lines, ''].join('\n');
 }
 

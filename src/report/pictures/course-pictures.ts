@@ -1,8 +1,8 @@
 import { iconHtml, type IconName } from './theme.ts';
 
 /**
- * The emblem of a course, as HTML for a page that has the tokens. It shows the idea, not a run, and
- * is hidden from screen readers.
+ * The emblem of a course, as HTML for a page that includes `tokensCss`. It is decorative, and
+ * hidden from screen readers.
  *
  * @param id - The id of the course. Any other text gets an empty picture.
  */

@@ -78,9 +78,8 @@ export function withMargin({ x, y, width, height }: Box, margin: number): Box {
 }
 
 /**
- * The fonts of every picture. All but the last have the same advance widths, those of Helvetica.
- * Where there is none of them, `textElement` narrows the letters: a text takes the space that
- * {@link textWidth} says.
+ * The font stack of every picture. All but the last font have the letter widths of Helvetica. With
+ * any other font, `textElement` narrows the letters to the width that {@link textWidth} computes.
  */
 export const fontFamily = "Helvetica, Arial, 'Liberation Sans', Arimo, 'Nimbus Sans', sans-serif";
 
@@ -96,8 +95,8 @@ export interface Face {
 /**
  * The width of a text in units of the picture, without kerning.
  *
- * A letter with an accent is as wide as without. What else is outside ASCII counts as an average
- * letter, or as a square where it is that wide.
+ * Accents don't change a letter's width. Other non-ASCII characters count as an average letter or,
+ * if they are full-width, as a square.
  *
  * Source: Adobe Systems, "Font Metrics for PDF Core 14 Fonts", Helvetica.afm and
  * Helvetica-Bold.afm.
@@ -124,7 +123,7 @@ export function textWidth(text: string, { size, bold = false, isMono = false }: 
  * How far below the top of its line the baseline of a text is, when the line is `lineHeight` high.
  */
 export function baseline(lineHeight: number, { size }: Face): number {
-  // The capital letters, 718 thousandths high, stand in the middle.
+  // Center the capital letters, whose height is 0.718 of the font size.
   return (lineHeight + 0.718 * size) / 2;
 }
 
@@ -201,8 +200,8 @@ export function between(from: Point, to: Point, part: number): Point {
 }
 
 /**
- * The point that lies `ahead` of a point in the direction of another, and `aside` to the right of
- * that way.
+ * The point reached by going the distance `ahead` from `from` toward `to`, and then the distance
+ * `aside` to the right.
  */
 export function toward(from: Point, to: Point, ahead: number, aside = 0): Point {
   const far = apart(from, to);

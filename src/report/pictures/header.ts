@@ -15,7 +15,10 @@ export const catalogLink = '#?catalog';
 /** The query with which a page of the site opens its search. */
 export const searchQuery = '?search';
 
-/** The key under which the browser stores the color scheme. VitePress has chosen it. */
+/**
+ * The key under which the browser stores the color scheme. It is VitePress's key, so all pages
+ * share the setting.
+ */
 export const themeKey = 'vitepress-theme-appearance';
 
 /** The location of a page within the site, for the links of its header. */

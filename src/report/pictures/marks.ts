@@ -23,7 +23,10 @@ interface MarkOptions {
   readonly violatedAt?: (step: Step) => readonly string[];
   /** The number of the step with a mutation's first mistake. */
   readonly mistakeStep?: number | undefined;
-  /** Returns the looks after a step. By default, the looks that the protocol declares. */
+  /**
+   * Returns how the processes are drawn after a step. By default, as the protocol's `looks`
+   * declare.
+   */
   readonly looksAt?: (step: Step) => StateLooks;
 }
 
@@ -34,11 +37,11 @@ const knownThings = new WeakMap<StateLooks, readonly DrawnThing[]>();
 const marksMax = 6;
 
 /**
- * The moments of a run that are worth a name, in order: the first violation, harm and mistake, then
- * faults, new leaders and holders, repairs, and timeouts. Of equally important ones, the latest are
- * kept.
+ * Chooses the steps of a run to label on its timeline, in order. Most important are the first
+ * violation, visible damage and a mutation's mistake, then faults, new leaders and lock holders,
+ * repairs, and timeouts. Of equally important steps, the latest are kept.
  *
- * Cost: the looks of every step that is new since the last call.
+ * Cost: evaluates the protocol's `looks` for every step that is new since the last call.
  *
  * @param path - Consecutive steps. The first one gets no mark.
  */
@@ -56,8 +59,8 @@ export function timelineMarks(
   const marks = path.slice(1).flatMap((step) => {
     if (!step.isTaken()) return [];
     const own = markOf(step, thingsAt);
-    // If the step already has a mark for the harm in its picture, keep that mark, whose text is
-    // shorter.
+    // If the step already has a mark for the damage that its picture shows, keep that mark, whose
+    // text is shorter.
     const mark = step === violation && own?.rank !== 0 ? harmMark(step, violatedAt(step)) : own;
     if (step.depth === mistakeStep && mark?.rank !== 0) return { ...mistakeMark, step: step.depth };
     return mark === undefined ? [] : { ...mark, step: step.depth };
@@ -99,8 +102,8 @@ const mistakeMark: Unplaced = { icon: 'alert', text: 'Mistake', isBad: true, ran
 const violationMark: Unplaced = { icon: 'cross', text: 'Violation', isBad: true, rank: 0 };
 
 /**
- * The mark of a violation. Its text is the `harm` of a violated property, if that has at most 34
- * characters.
+ * The timeline mark of a violation. Its text is the short description that a violated property
+ * declares as `harm`, if that has at most 34 characters.
  */
 function harmMark({ model }: Step, names: readonly string[]): Unplaced {
   const harms = names.flatMap((name) => model.properties[name]?.harm ?? []);
@@ -147,7 +150,10 @@ function markOf(
   return mark && { ...mark, text: mark.text.replace('$', () => after.name) };
 }
 
-/** What a process has achieved in a step, according to its looks. */
+/**
+ * The timeline mark for a notable change in a process's drawing, such as being elected or
+ * committing an entry. Undefined if there is none.
+ */
 function gain(before: DrawnThing, after: DrawnThing): Unplaced | undefined {
   if (after.refusal !== '') return { icon: 'check', text: '$ refuses', isBad: false, rank: 2 };
   const icon = after.icon === before.icon ? undefined : after.icon;
@@ -157,7 +163,7 @@ function gain(before: DrawnThing, after: DrawnThing): Unplaced | undefined {
     return { icon, text: `$ ${after.state}`, isBad: false, rank: 4 };
   }
   const entry = committedAt(after).slice(committedAt(before).length).at(-1);
-  // Followers only learn what their leader has committed.
+  // Mark a commit only at the leader, because followers merely learn of it.
   if (entry === undefined || after.icon !== 'crown') return undefined;
   return { icon: 'check', text: `${entry.text} committed`, isBad: false, rank: 4 };
 }

@@ -1,4 +1,7 @@
-/** The messages of a slide: the scene that shows each one, what becomes of it, and its arrow. */
+/**
+ * Draws the messages on a storyboard slide, and decides in which scene each one appears and whether
+ * it arrives.
+ */
 import { separates } from '../../protocol/faults.ts';
 import type { Envelope } from '../../protocol/role.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
@@ -16,8 +19,8 @@ import { arrowHead, element, numberText, pointsText, textElement, type SvgElemen
 type MessageFate = 'received' | 'lost' | 'inFlight';
 
 /**
- * A message with the number of the step that decides its fate. One that stays in flight goes with
- * the rest of its broadcast, or else with the step that sends it.
+ * A message with the number of the step that decides its fate. For a message that stays in flight,
+ * that is the step of the rest of its broadcast, or else the step that sends it.
  */
 interface FatedMessage {
   readonly message: Envelope;

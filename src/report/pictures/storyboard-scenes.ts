@@ -56,7 +56,10 @@ export interface Word {
   readonly isBox?: boolean;
 }
 
-/** Divides a textbook run into its scenes. The explanation must have `told`. */
+/**
+ * Divides a textbook run, a famous run that the protocol declares, into its scenes.
+ * `explanation.told` must be set.
+ */
 export function boardOf(trace: Trace, explanation: TraceExplanation): Board {
   const { title, violatedAt, scenes } = explanation.told as ToldRun;
   const { path } = endOf(trace);
@@ -78,7 +81,8 @@ export function boardOf(trace: Trace, explanation: TraceExplanation): Board {
   const shown = things.filter(takesPart);
   const ids = shown.map(({ id }) => id);
   const mistake = explanation.mistake?.step ?? -1;
-  // A fault that the protocol doesn't assume is no mistake of a process.
+  // If the run only goes wrong through a fault outside the protocol's assumptions, blame the fault
+  // and not a process.
   const blame = explanation.mistake?.kind === 'excluded' ? 'the cause' : 'mistake';
   return {
     title: onOneLine(title),
@@ -126,12 +130,14 @@ export function boardOf(trace: Trace, explanation: TraceExplanation): Board {
   };
 }
 
-/** An event of a process whose look has a logical clock. */
+/** An event of a process for which the protocol shows a logical clock. */
 interface NamedEvent {
   readonly name: string;
   readonly process: string;
   readonly step: number;
-  /** What a vector clock would show, if the look has a single number. Otherwise empty. */
+  /**
+   * The event's vector clock, if the protocol itself shows only a single number. Otherwise empty.
+   */
   readonly vector: string;
 }
 
@@ -203,7 +209,9 @@ function cellWords({ kind, label, items }: DrawnThing['cells'][number]): readonl
   ]);
 }
 
-/** A process without a look shows the fields that the property has read. */
+/**
+ * The data to show for a process without declared `looks`: the fields that the property has read.
+ */
 function dataWithoutLook(
   { model, state }: Step,
   { id, role = '' }: DrawnThing,

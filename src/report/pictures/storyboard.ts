@@ -159,7 +159,8 @@ function gridElements(
         ),
         ...lineElements(caption, { x: x + 10, y: captionTop }, face, 'caption'),
         ...cutsOf(scene).map((y) => {
-          // The line leaves room for the crosses of the messages that it cuts off.
+          // Start the partition's line after the arrows, so that it doesn't cover the crosses of
+          // dropped messages.
           const start = x + gutters[index]!;
           return element('path', {
             class: 'cut',

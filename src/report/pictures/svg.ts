@@ -25,10 +25,10 @@ export function element(
 }
 
 /**
- * An element as text, with a line for each element inside; a text stays on one line. Line break
- * at the end.
+ * Serializes an element, with a line for each child element. A text element stays on one line. The
+ * result ends with a line break.
  *
- * Numbers are rounded to hundredths: equal pictures give equal text on every machine.
+ * Numbers are rounded to hundredths, so equal pictures give equal text on every machine.
  */
 export function svgText(root: SvgElement): string {
   return lines(root, '');
@@ -39,7 +39,7 @@ function lines(one: SvgElement, indent: string): string {
   const start = `${indent}<${name}${attributesText(one.attributes)}`;
   if (children.length === 0) return `${start}/>\n`;
   const elements = children.filter((child) => typeof child !== 'string');
-  // A line break between two pieces of a text would be a space of it.
+  // Keep the pieces of a text on one line, because SVG would render a line break as a space.
   const inside =
     elements.length === children.length && name !== 'text'
       ? `\n${elements.map((child) => lines(child, `${indent}  `)).join('')}${indent}`
@@ -79,9 +79,9 @@ const names: Readonly<Record<string, string>> = {
 };
 
 /**
- * A text as XML has it, in an element or an attribute. What XML cannot hold, control characters and
- * halves of surrogate pairs, becomes U+FFFD. Characters that change the direction of the text are
- * escaped.
+ * Escapes a text for an XML element or attribute. Characters that XML can't hold, such as control
+ * characters and lone surrogates, become U+FFFD. Characters that change the direction of the text
+ * are escaped.
  *
  * Source: W3C, "Extensible Markup Language (XML) 1.0", §2.2 and §2.4.
  */
@@ -142,11 +142,11 @@ const commonRules: StyleRules = {
 };
 
 /**
- * A whole picture as an SVG document, which can stand in a file or within a page. Line break at the
- * end.
+ * Serializes a picture as an SVG document, for a file or for embedding in a page. The result ends
+ * with a line break.
  *
- * It needs no font, style or script from elsewhere. Its text is text: it can be searched, copied
- * and read out.
+ * The document needs no external font, style or script. Its labels are real text, which can be
+ * searched, copied and read aloud.
  */
 export function pictureText(picture: Picture, options: PictureOptions = {}): string {
   const { name, attributes, children } = pictureElement(picture, options);
@@ -169,7 +169,8 @@ export function pictureElement(
     {
       xmlns: 'http://www.w3.org/2000/svg',
       class: `faultline-${kind}`,
-      // A screen reader shows an image as a whole, without the links in it.
+      // Use the role `group` if there are links, because a screen reader hides the links inside an
+      // `img`.
       role: hasLinks ? 'group' : 'img',
       'aria-labelledby': `${ids.title} ${ids.description}`,
       width,
@@ -253,12 +254,11 @@ function lengthOf(width: number): SvgAttributes {
 }
 
 /**
- * The corners of a head for an arrow, the tip first. It is a shape of its own and not a marker:
- * markers have ids, which clash when two pictures stand in one page.
+ * The corners of an arrowhead, the tip first. Arrowheads are polygons instead of SVG markers, whose
+ * ids would clash when a page has two pictures.
  *
- * @param from - A point on the arrow before its tip; one that is the tip itself gives a head to the
- *   right.
- * @param length - From the tip to the base; the base is as wide.
+ * @param from - A point on the arrow before its tip. If it equals the tip, the head points right.
+ * @param length - The distance from the tip to the base, which is also the width of the base.
  */
 export function arrowHead(from: Point, tip: Point, length: number): readonly Point[] {
   const back = apart(from, tip) === 0 ? { x: tip.x - 1, y: tip.y } : from;
@@ -299,11 +299,11 @@ function at({ x, y }: Point): string {
 }
 
 /**
- * The colours of all pictures, by what they mean. A rule of a picture says `var(--ink)`.
+ * The colors of all pictures, named by their meaning. CSS rules refer to them as `var(--ink)` and
+ * so on.
  *
- * Text and signs in any of them but the surfaces, the soft ones and `grid` can be read on a
- * surface: their contrast is at least 4.5 to 1. A soft colour fills what the colour of the same
- * name outlines.
+ * Except for the surfaces, the soft colors and `grid`, each has a contrast of at least 4.5 to 1
+ * against a surface. A soft color is the fill that goes with the outline color of the same name.
  */
 export const themes = { light: themeColors(0), dark: themeColors(1) };
 
@@ -350,13 +350,12 @@ export type Theme = keyof typeof themes | 'auto';
 export type StyleRules = Readonly<Record<string, string>>;
 
 /**
- * The style sheet of a picture: its colours, and its rules, which apply within the picture only.
+ * The style sheet of a picture: its colors, and its rules, which apply within the picture only.
  *
- * With `auto` the colours are custom properties. They follow the system. A page that has a switch
- * of its own puts `data-theme="light"` or `"dark"` on an element around the picture; where it shows
- * a file, it names the theme behind it, as in `<img src="chart.svg#dark">`. On paper they are
- * light. With one theme the colours stand in the rules themselves: programs that know no custom
- * properties, such as editors for drawings, show that too.
+ * With the theme `auto`, the colors are custom properties that follow the system, and are light in
+ * print. A page can override that with `data-theme="light"` or `"dark"` on an ancestor, or in the
+ * URL, as in `<img src="chart.svg#dark">`. With a fixed theme, the colors are written into the
+ * rules, for programs without custom properties, such as drawing editors.
  *
  * @param selector - Matches the root of the picture.
  */

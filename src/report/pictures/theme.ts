@@ -1,5 +1,5 @@
-// The look that the site, the lab and the stories share. Controls are ink; color belongs to the
-// model.
+// The visual design that the site, the lab and the stories share. Controls use the text color, and
+// hues are reserved for the model.
 
 /** The colors by their meaning: one for both themes, or a light and a dark one. */
 export const palette = {
@@ -51,8 +51,8 @@ export const paletteDeclarations = Object.entries<readonly [string, string?]>(pa
   .join(' ');
 
 /**
- * The tokens as CSS. They follow the system, or `data-theme="light"` or `"dark"` on the root
- * element.
+ * The design tokens, such as colors and fonts, as CSS. They follow the system, or
+ * `data-theme="light"` or `"dark"` on the root element.
  *
  * The classes `h0` (neutral) to `h6` select a hue: `--h` fills, `--hl` strokes and `--hw` is a pale
  * ground.
@@ -160,7 +160,7 @@ const logoHalves = [
   'M14 4L11.1 10.1L15.3 13.3L10.6 23H19a4 4 0 0 0 4-4V8a4 4 0 0 0-4-4z',
 ] as const;
 
-/** The logo, a cracked plate, for a page that has the tokens. */
+/** The logo, a cracked plate, for a page that includes `tokensCss`. */
 export const logoHtml = `<svg width="26" height="26" viewBox="0 0 24 24" aria-hidden="true"><path fill="var(--ink)" d="${logoHalves[0]}"/><path fill="var(--fault)" d="${logoHalves[1]}"/></svg>`;
 
 /** The logo as an SVG file, light or dark like the system. */

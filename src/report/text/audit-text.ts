@@ -1,7 +1,10 @@
 import type { AuditDoubt, AuditExtent } from '../../engine/audit/audit.ts';
 import { truncated } from '../text-layout.ts';
 
-/** The sentences that tell a finding of the audit. */
+/**
+ * The sentences that describe a likely mistake in a spec, such as a misspelled key, which the audit
+ * of a check has found.
+ */
 export function auditText(doubt: AuditDoubt): string {
   switch (doubt.kind) {
     case 'impossible name':

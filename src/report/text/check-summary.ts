@@ -44,8 +44,8 @@ export interface SummaryOptions extends CheckTextOptions {
 }
 
 /**
- * A counterexample of up to `fittedStepsMax` steps is shortened until everything fits into
- * `screenLines`.
+ * The number of lines on a screen. A counterexample of up to `fittedStepsMax` steps is shortened
+ * until the summary fits.
  */
 const screenLines = 40;
 const fittedStepsMax = 10;
@@ -138,8 +138,8 @@ type Lines = (
 ) => readonly string[];
 
 /**
- * The summary with a trace that shows the data of the protocol's looks. Without looks or sentences,
- * the trace shows every field.
+ * The summary with a trace that shows the same data as the protocol's pictures. If the protocol
+ * declares no `looks` or `sentences`, the trace shows every field.
  */
 function picturedText(lines: Lines, { trace, explanation }: Explained<PropertyResult>): string {
   const hasLooks = (explanation?.stateLooks ?? []).length > 0;
@@ -151,12 +151,15 @@ function picturedText(lines: Lines, { trace, explanation }: Explained<PropertyRe
     : text;
 }
 
-/** A textbook run that takes more lines than this is told scene by scene. */
+/**
+ * If one of the protocol's declared textbook runs takes more lines than this, the summary shows its
+ * scenes instead of its steps.
+ */
 const toldLinesMax = 60;
 
 /**
- * A note that the textbook run has other parameters than the checked model, which it needs to show
- * the damage. No lines if they are the same.
+ * A note that the shown run uses other parameters than the checked model, in order to show the
+ * consequences of the bug. No lines if they are the same.
  */
 function sequelLines(
   { model }: ExplainedCheck,
@@ -172,8 +175,8 @@ function sequelLines(
 
 /**
  * The expected violation whose counterexample is shown as the result. Either it is the only
- * property that was asked for, or the chosen options enable its textbook run, as `--pauses 1` does
- * for a lock.
+ * property that was asked for, or the chosen options enable the famous run that the protocol
+ * declares for it, as `--pauses 1` does for a lock.
  */
 function askedWeakness({ worst, properties, model: { protocol } }: ExplainedCheck) {
   if (worst?.trace === undefined) return undefined;

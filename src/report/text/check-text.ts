@@ -58,7 +58,10 @@ export interface CheckTextOptions extends TextOptions {
   readonly isBrief?: boolean | undefined;
 }
 
-/** Writes the report of a check that is already explained. The public `checkText` calls it. */
+/**
+ * Writes the report of a check whose result already has its explanations. The public `checkText`
+ * calls it.
+ */
 export function wordCheck(result: ExplainedCheck, options: CheckTextOptions): string {
   if (result.machine !== undefined) return machineText(result, result.machine, options);
   const sections = [
@@ -360,8 +363,8 @@ export function completenessText(result: ExplainedCheck): CoverageText {
 }
 
 /**
- * What follows "holds", unless the search has simply visited every state, or no property has a
- * scope.
+ * The words after "holds" that say which runs the verdict covers. Undefined if the search has
+ * simply visited every state, or no property has a scope.
  */
 export function extentText(result: ExplainedCheck): string | undefined {
   const { verdict, properties, skipsMoments, constrainedStates } = result;
@@ -399,7 +402,8 @@ export function obsoleteText({ obsolete, isExplored }: ExplainedCheck): string |
   }
   if (obsolete.messages === 0)
     return obsolete.isInferred ? undefined : 'No message became obsolete.';
-  // Only a complete search has verified an inference.
+  // Say nothing about messages that were inferred to be obsolete, unless a complete search has
+  // verified that.
   if (obsolete.isInferred && !isExplored) return undefined;
   return `The search dropped obsolete messages (${grouped(obsolete.messages)} different), and verified that they have no effect.`;
 }

@@ -6,6 +6,8 @@ import { commonScope, scopeText } from './scope-text.ts';
 /**
  * The fields that the texts about a covering search need. Both a result and its JSON form have
  * them.
+ *
+ * A covering search skips a state if another differs from it only by further messages in flight.
  */
 interface Covered extends Pick<SearchResult, 'covering' | 'distinctStates'> {
   readonly model: Pick<SearchResult['model'], 'network'>;
@@ -41,7 +43,7 @@ export function coveringStatesText({ distinctStates }: Pick<Covered, 'distinctSt
 /**
  * What a complete covering search has established.
  *
- * @param bounds - Each bound as a phrase: `up to the horizon`.
+ * @param bounds - The phrase that the report uses for each bound of the search.
  */
 export function coveringEndingText(
   result: Covered & { readonly verdict: string },
@@ -57,8 +59,8 @@ export function coveringEndingText(
 }
 
 /**
- * Which moments, how many repeated messages and which runs a check covers, in sentences. Undefined
- * if it has visited every state.
+ * Sentences on the limits of a check: which timings, how many copies of a message and which runs it
+ * covers. Undefined if it has visited every state.
  */
 export function repeatsText(result: Omit<Covered, 'distinctStates'> & Bounded): string | undefined {
   const bounded = result.properties.filter(({ copiesMax }) => copiesMax !== undefined);

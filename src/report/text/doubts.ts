@@ -5,7 +5,10 @@ import { counted, grouped, onOneLine, wrap, type TextOptions } from '../text-lay
 import { auditText } from './audit-text.ts';
 import { keepsGrowingText } from './growth-text.ts';
 
-/** A doubt in words, as `--json` has it. */
+/**
+ * A doubt, which is a warning that a verdict may prove less than it seems to, in the form that
+ * `--json` prints.
+ */
 export interface WordedDoubt {
   /**
    * `vacuous`: a property can't fail. `empty`: little was checked. `condition`: the verdict relies
@@ -21,14 +24,14 @@ export interface WordedDoubt {
  *
  * - `vacuous`: a property or monitor may not have been able to fail, a role got no stimuli, or a
  *   chart misreads a reply.
- * - `empty`: the verdict doesn't rest on something that its reader takes for granted.
+ * - `empty`: less was checked than a reader of the verdict would assume.
  * - `condition`: the verdict assumes something, or a mutation isn't caught.
  * - `unexplored`: the search left out some behaviors.
  */
 const groups = ['vacuous', 'empty', 'condition', 'unexplored'] as const;
 type DoubtGroup = (typeof groups)[number];
 
-/** A verdict with its doubts. */
+/** A verdict with the warnings that weaken it. */
 export interface Doubted {
   readonly verdict: Verdict;
   readonly doubts: readonly Doubt[];
@@ -37,7 +40,10 @@ export interface Doubted {
 /** The type of the doubts of one kind. */
 export type DoubtOf<Kind extends Doubt['kind']> = Doubt & { readonly kind: Kind };
 
-/** For each kind of doubt, its group and its sentences. A condition has a clause instead. */
+/**
+ * For each kind of warning about a verdict, its group and the function that describes it. A
+ * `condition` is described by a clause instead of sentences.
+ */
 const wordings: {
   readonly [Kind in Doubt['kind']]: readonly [DoubtGroup, (doubt: DoubtOf<Kind>) => string];
 } = {
@@ -176,7 +182,7 @@ export function doubtText(doubt: Doubt): string {
 }
 
 /**
- * Words the doubts about a verdict. All conditions share one sentence.
+ * Describes the warnings that weaken a verdict. All conditions share one sentence.
  *
  * @param wanted - By default, all groups.
  */
@@ -284,7 +290,8 @@ function outOfReachText({ property, steps, stepsToBounds }: DoubtOf<'out of reac
   const when = steps === 0 ? 'From the start' : `After ${counted(steps, 'step')}`;
   const text = `${when}, the goal of ${property} can no longer be reached within the bounds.`;
   if (stepsToBounds === undefined) return text;
-  // A correct protocol that has used up its bounds also ends in such a state.
+  // Say how far away the bounds are, because a correct protocol also gets stuck once it has used
+  // them up.
   const distance =
     stepsToBounds === 1
       ? 'The next step can exceed the bounds, so they may simply be too small.'

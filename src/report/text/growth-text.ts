@@ -63,9 +63,10 @@ export function climbedText({ climbed = [] }: Bounded): string {
 
 /** Some numbers with their last values: "`id` of client to 3 429, `tries` of client to 25". */
 export function valuesText(all: NonNullable<Bounded['climbed']>): string {
-  // Equal values are usually copies.
+  // Name each value once, because equal values are usually copies of one counter.
   const values = all.filter((one) => one === all.find(({ most }) => most === one.most));
-  // The lowest number tells which thresholds may be out of reach.
+  // Always name the lowest value too, because it shows which thresholds the check may not have
+  // reached.
   const named =
     values.length > growthMax ? [...values.slice(0, growthMax - 1), values.at(-1)!] : values;
   return onOneLine(
@@ -110,7 +111,8 @@ export function growthLines(
 }
 
 /**
- * What keeps growing in a search that an option has named, and that is still running.
+ * A warning about the values that keep growing, printed while a search that the user chose with an
+ * option is still running.
  *
  * @param flags - The options that keep the check from choosing a bound.
  */
@@ -126,7 +128,10 @@ export function growingLines(
   return wrap(onOneLine(text), columns);
 }
 
-/** Names the Sets that hold equal items. The code has lines of its own, to be copied. */
+/**
+ * A warning about Sets that hold equal items more than once. The suggested code is on its own
+ * lines, so that it can be copied.
+ */
 function equalItemsLines(growth: readonly Growth[], columns: number): readonly string[] {
   const sets = growth.filter(({ hasEqualItems }) => hasEqualItems).map(({ what }) => what);
   const text = `A Set in ${sets.join(', and in ')} holds equal items more than once. JavaScript compares records and arrays by identity, so adding one again makes a new state, and the search may never end. Instead of new Set([...items, item]) or add(item), write:`;

@@ -68,8 +68,8 @@ function gapsIn(model: Model): readonly (string | false)[] {
 }
 
 /**
- * Whether a size gives a different model that includes the faults and options of this model. Other
- * numbers aren't compared, because only the protocol knows which values are stronger.
+ * Whether a size's model differs from this model, but has all its faults and options. Other numbers
+ * aren't compared, because only the protocol knows which values are stronger.
  */
 function isCoveredBy(size: string, model: Model): boolean {
   let other: Model;

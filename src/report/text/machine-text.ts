@@ -278,7 +278,7 @@ function linesOf(
   }
 }
 
-/** The line for findings that only say where to look. */
+/** The line for findings that are only advice: growing values, hints and ignored events. */
 function adviceLine(
   kind: 'grows' | 'hint' | 'ignores',
   found: readonly MachineFinding[],

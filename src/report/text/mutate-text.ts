@@ -104,8 +104,8 @@ function unreachedIn({ outcome }: MutantResult): readonly Milestone[] {
 }
 
 /**
- * The survivors that only stop progress, in as few groups as a greedy choice finds: each with a
- * property that catches it.
+ * Reports the surviving mutants that only keep a process from reaching some state. They are grouped
+ * greedily by that state, and each group comes with a property that would catch it.
  */
 function stallingLines(
   mutants: readonly MutantResult[],
@@ -128,7 +128,7 @@ function stallingLines(
     const at = model === result.model ? '' : ` at size ${model.size}`;
     const count = counted(members.length, 'survivor only stops', 'survivors only stop');
     const text = `${count} progress${at}: ${milestone.process} never reaches ${milestoneText(milestone)}. Add:`;
-    // Code is never broken, so that it can be copied.
+    // Don't word-wrap the suggested property, so that the user can paste it into the spec.
     const code = milestoneProperty(milestone)
       .replace(', (view) => ', ', (view) =>\n  ')
       .split('\n');
@@ -184,7 +184,7 @@ function mutantLines(mutant: MutantResult, result: MutateResult, options: Option
   const inside = { ...options, columns: columns - 4 };
   const details = [
     ...(isShort || note === '' ? [] : wrap(note, inside.columns).map(paint)),
-    // A name is never broken, so that it can be copied.
+    // Don't wrap the mutant's name, so that it can be copied.
     ...(isFull ? [palette.dim(onOneLine(name))] : []),
     ...(isFull && 'difference' in outcome ? differenceLines(outcome.difference, inside) : []),
     ...(hasEntries ? traceLines(mutant, inside) : []),
@@ -198,7 +198,7 @@ function mutantLines(mutant: MutantResult, result: MutateResult, options: Option
   ];
 }
 
-/** What there is to say about a mutant, apart from the title of its section. */
+/** A note on a mutant's outcome, such as which property caught it and in how many steps. */
 function noteOn({ outcome, model, survived }: MutantResult, result: MutateResult): string {
   const at = model === result.model ? '' : ` at size ${model.size}`;
   switch (outcome.kind) {
@@ -290,8 +290,8 @@ function monitorsOf(original: Trace, mutant: Trace): readonly string[] {
 }
 
 /**
- * Whether the mutants were compared with the original in only some of the timed runs in which the
- * zone search checked their properties.
+ * Whether the mutants of a timed model were compared with the original in only some runs, although
+ * their properties were checked in all.
  */
 function isSampled({
   model,
@@ -306,7 +306,7 @@ function isSampled({
   );
 }
 
-/** What the check of the protocol itself means for the mutants. */
+/** Sentences on how the check of the unmutated protocol limits the results for its mutants. */
 function originalTexts({
   model,
   original,

@@ -62,7 +62,7 @@ function idleLines(
       const text = `${type}: in ${grouped(idleCases)} of ${counted(cases, 'case')}${read}`;
       return hang('  ', onOneLine(text), columns);
     }),
-    // The code has a line of its own, to be copied.
+    // Print the suggested code on its own line, so that it can be copied.
     ...(obsolete === null
       ? []
       : [...lines(`To drop them, ${where}. The check verifies it.`), `  ${onOneLine(obsolete)}`]),
@@ -92,7 +92,8 @@ export function mostValuesLines(
   const named = largest.map(
     (part) => `${partText(part)} (${part.isSampled ? 'at least ' : ''}${grouped(part.values)})`,
   );
-  // A parameter wins over an option of the same name.
+  // If the protocol has a parameter named `profile`, `--profile` would set it, so suggest the
+  // longer form.
   const flag = Object.hasOwn(parameters, 'profile') ? '--option:profile' : '--profile';
   return wrap(
     onOneLine(`Most values: ${named.join(', ')}. ${flag} shows where the states come from.`),

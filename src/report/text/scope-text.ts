@@ -58,7 +58,7 @@ export function scopeText(result: Scoped, scope = commonScope(result) ?? {}): st
   return parts.filter((part) => typeof part === 'string').join(', ') || 'in bounds';
 }
 
-/** Whether zones have covered a timed model. */
+/** Whether the zone search has covered every timing of a timed model. */
 function isEveryMomentCovered({ zones, model }: Scoped): boolean {
   return model?.time?.timeouts === 'timed' && zones !== undefined && zones.why === undefined;
 }

@@ -203,7 +203,8 @@ function stepRows(chart: Chart, step: TakenStep, number: number, isLast: boolean
   const { glyphs, cycle, reasons, stepRowsMax } = chart;
   const described = describeStep(step, { detail: 'lane', glyphs, cycle, reasons });
   const { label, effects } = chart.isPictured ? pictured(chart, step, described) : described;
-  // The condition at the end of a command says why it changed the value.
+  // Show a server's command in full if it explains the verdict, because the condition at its end
+  // says why it changed the value.
   const isWhole = step.taken.command !== undefined && effects.some(isReason) && stepRowsMax !== 1;
   const lost = step.cutOff.flatMap((message) => cutOffRows(chart, state, message));
   const rows = [
@@ -213,7 +214,7 @@ function stepRows(chart: Chart, step: TakenStep, number: number, isLast: boolean
   rows[0]?.put(0, numberText(chart, number), 'dim');
   const lane = 'process' in action ? laneOf(chart, action.process) : undefined;
   const at = lane?.at ?? middleOf(chart);
-  // The last row shows all states.
+  // Omit the new state of the last step, because the row of final states follows it.
   const texts = effects
     .filter(({ kind }) => kind !== 'state' || !(isLast || lane?.hidesState === true))
     .sort((one, other) => Number(one.kind === 'monitor') - Number(other.kind === 'monitor'))
@@ -231,9 +232,9 @@ function stepRows(chart: Chart, step: TakenStep, number: number, isLast: boolean
 }
 
 /**
- * A step with the type of its message, the changes of its look, and the plain values that the
- * property read. The state of a monitor is left out, because it would read as the state of the
- * process.
+ * Describes a step briefly: the type of its message, the changes that pictures show, and the plain
+ * values that the property read. The state of a monitor is left out, because it would read as the
+ * state of the process.
  */
 function pictured(
   { reasons = reasonsOf(), glyphs }: Chart,
@@ -378,7 +379,10 @@ interface Lane {
   readonly name: string;
   /** The column of the line. */
   readonly at: number;
-  /** Whether the state of its chart is left out, as a ready-made server can ask. */
+  /**
+   * Whether the state of the process's chart is left out, which a built-in server model can ask
+   * for.
+   */
   readonly hidesState?: boolean;
 }
 
@@ -585,8 +589,8 @@ function arrowRows(
 }
 
 /**
- * The text of a message above its arrow. No rows if it needs more than there is space for, and its
- * short form will do.
+ * The text of a message above its arrow. No rows if the text doesn't fit there and its short form
+ * on the arrow says enough.
  */
 function rowsAbove(
   chart: Chart,

@@ -93,7 +93,8 @@ export function wordTrace(
   const closing = [
     ...leftOutLines(chart?.leftOut ?? [], options),
     ...endLines(trace, explanation, options),
-    // The diagram of a recorded run doesn't show its calls, and no command can print the run again.
+    // List the calls of a recorded run in full, because its diagram doesn't show them, and no
+    // command can print the run again.
     ...historyLines(calls, trace.recording ? { ...options, isBrief: false } : options),
     ...outcome,
     ...(trace.recording?.notes ?? []).flatMap((note) => ['', ...noteLines(note, options)]),
@@ -107,7 +108,10 @@ export function wordTrace(
   );
 }
 
-/** The sentence of each scene, and below it the processes whose looks it changes. */
+/**
+ * The sentence of each scene of a declared textbook run, and below it the processes whose shown
+ * data the scene changes.
+ */
 function sceneLines(trace: Trace, { scenes }: ToldRun, options: TraceTextOptions) {
   const { columns, palette, unicode } = options;
   const { path } = endOf(trace);
@@ -132,8 +136,8 @@ function sceneLines(trace: Trace, { scenes }: ToldRun, options: TraceTextOptions
 }
 
 /**
- * The messages, the cycle and the data at the end. The scenes of a textbook run say what matters
- * about messages and data.
+ * The messages, the cycle and the data at the end. A run that is printed as scenes omits the
+ * messages and data, which its scenes already describe.
  */
 function endLines(trace: Trace, explanation: TraceExplanation, options: TraceTextOptions) {
   if (options.isPictured && explanation.told) return cycleLines(trace, options);
@@ -304,8 +308,8 @@ function readLines(
   const glyphs = glyphsFor(options.unicode);
   const states = [trace.start, ...trace.steps.map(({ state }) => state)];
   const shown = states.slice(hasTrait(property, 'readsStep') ? -2 : -1);
-  // The list of messages in flight omits fields, so it shows all that a property read only if no
-  // message has fields.
+  // Find out whether any message has fields, because the list of messages in flight omits them, and
+  // the property may have read them.
   const hasFields = ({ type, from, to, ...fields }: Envelope) => Object.keys(fields).length > 0;
   const isListed = !shown.some(({ messages }) => messages.some(hasFields));
   const reads = asked.filter(
@@ -338,9 +342,10 @@ function readLines(
 }
 
 /**
- * First the data that the last step has changed, then other data of the process that took it, then
- * the rest. Within each group, later reads come first, because a property usually returns at the
- * value that violates it.
+ * Sorts the data that a property read, the likeliest cause of the violation first: the data that
+ * the last step has changed, then other data of the process that took it, then the rest. Within
+ * each group, later reads come first, because a property usually returns at the value that violates
+ * it.
  */
 function culpritsFirst(reads: readonly DataRead[], trace: Trace, glyphs: Glyphs) {
   const { start, steps } = trace;

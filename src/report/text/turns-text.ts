@@ -43,7 +43,10 @@ export function turnLines(
   ];
 }
 
-/** Why the covering search wasn't used, or not for all that it could otherwise decide. */
+/**
+ * Why the covering search, which handles unbounded numbers of messages, wasn't used, or was used
+ * for only some properties.
+ */
 export function unsuitedText({ searches, model, growth }: ExplainedCheck): string | undefined {
   const covering = searches?.find(({ name }) => name === 'covering');
   // If only one search ran, the reason matters only when messages have piled up.

@@ -14,14 +14,17 @@ interface Zoned extends Pick<SearchResult, 'zones'> {
 /** Up to this many counters are named. */
 const countersMax = 3;
 
-/** Whether the counts of a result are those of zones, which have no depth. */
+/**
+ * Whether a result counts zones, which are sets of timed states, instead of single states. Such a
+ * result has no depth.
+ */
 export function countsZones({ zones, depth }: Pick<SearchResult, 'zones' | 'depth'>): boolean {
   return zones !== undefined && depth === 0;
 }
 
 /**
- * What follows "holds" if zones have decided all properties that have no trace. Otherwise
- * undefined.
+ * The words after "holds" if the zone search has decided all properties that have no trace.
+ * Otherwise undefined.
  */
 export function provedText({ model, zones, properties, verdict }: Zoned): string | undefined {
   if (zones === undefined || verdict !== 'holds' || zones.proved.length === 0) return undefined;

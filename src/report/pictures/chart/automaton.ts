@@ -1,6 +1,6 @@
 /**
- * The automaton of a role, as a textbook draws it: the states in which a process rests, and the
- * whole steps between them, labeled "received / sent". It comes from the steps of a search, so it
+ * Computes the automaton of a role as a textbook draws it: the states in which a process rests, and
+ * the steps between them, labeled "received / sent". It is built from the steps of a search, so it
  * has no transient states and no unused transitions.
  */
 import type { ExploredSteps, RoleStep } from '../../../check/coverage/explored-steps.ts';
@@ -36,8 +36,8 @@ export const parenthesesNote = 'An effect in parentheses occurs only in some of 
 const statesMax = 6;
 
 /**
- * The box from which the arrows of restarts lead. No state has this name, because a dot separates
- * the keys of a path.
+ * The path of the extra box, for a crashed process, at which the arrows of restarts begin. No state
+ * has this path, because a key can't contain a dot.
  */
 const down = '.down';
 
@@ -65,8 +65,8 @@ export function automatonOf(
     ...new Set([...starts.map(({ to }) => to), ...moves.flatMap(({ from, to }) => [from, to])]),
   ];
   const names = namesOf(paths, chart, role);
-  // The automaton is flat, so its paths have no dots. They keep their words, by which the layout
-  // recognizes failures.
+  // Replace the dots of a path, because the automaton is flat. Keep its words, because the layout
+  // recognizes failure states by name.
   const idOf = (path: string) => `${path.replaceAll('.', ' ')} ${paths.indexOf(path)}`;
   const states = paths.map((path): OutlineState => ({
     ...bareState,
@@ -301,9 +301,9 @@ interface Outcome {
 }
 
 /**
- * One arrow for all triggers that have the same states, guard and effects. A step that stays in its
- * state has no guard, and without an effect no arrow. The exception is a role with only one state,
- * whose guards are all that there is to see.
+ * Merges the steps with the same source, target, guard and effects into one arrow. A step that
+ * stays in its state is drawn without its guard, and not at all if it has no effect. The exception
+ * is a role with only one state, where the guards are all there is to see.
  */
 function arrowsOf(steps: readonly DrawnStep[], chart: ChartOutline): readonly DrawnArrow[] {
   const outcomes = new Map<string, Outcome>();
@@ -346,7 +346,7 @@ function arrowsOf(steps: readonly DrawnStep[], chart: ChartOutline): readonly Dr
       targets: from === to ? [] : [to],
       reenters: false,
       description: null,
-      // The search has resolved the order of the alternatives.
+      // Don't number the alternatives, because the search has already applied their order.
       choice: { place: 0, guard: guard === null ? '' : `[${guard}]` },
     });
   }

@@ -19,9 +19,9 @@ export function namesOfArrow(name: string): readonly string[] {
 }
 
 /**
- * A chart for someone who learns what its states are: the states, one arrow between two of them,
- * and what causes it. It leaves out effects, transitions that change no state, and a first state
- * that is left at once.
+ * Simplifies a chart for a learner: it keeps the states, and one arrow with its triggers for each
+ * pair of them. It leaves out effects, transitions that change no state, and an initial state that
+ * is left at once.
  */
 export function briefOutline(outline: ChartOutline): ChartOutline {
   const { states, arrows } = withoutTransientStart(outline);

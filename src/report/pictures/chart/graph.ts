@@ -112,8 +112,8 @@ export interface Room {
 }
 
 /**
- * A chart as a graph of boxes, labels and lines that have sizes and no places. It runs from top to
- * bottom.
+ * Converts a chart to a graph for ELK to lay out from top to bottom. Its boxes, labels and lines
+ * have sizes, but no positions yet.
  */
 export function graphOf(outline: ChartOutline, notes: Notes, room: Room): LayoutNode {
   const edges = [...startEdges(outline), ...connectionEdges(outline, notes)];

@@ -80,11 +80,11 @@ export function descriptionLines({
 }
 
 /**
- * What happens in a state: its effects when it is entered and left, and the arrows that change no
+ * The lines of text inside a state: its entry and exit actions, and the transitions that change no
  * state.
  *
  * @param all - The arrows of the chart.
- * @param notes - What was counted, by the names of arrows.
+ * @param notes - Annotations such as coverage counts, by the names of arrows.
  */
 export function happeningLines(
   { path, kind, entry, exit, invokes = [], spawns = [] }: OutlineState,
@@ -250,8 +250,8 @@ function withTarget(lines: readonly Line[], leadsTo: string | undefined): readon
 }
 
 /**
- * The state that a transition with `reenter` exits and enters again, where its line doesn't show
- * that: its source if it leads to a descendant, or the whole machine.
+ * The state that a transition with `reenter` exits and enters again, if the drawn arrow doesn't
+ * make that clear: the source if the target is its descendant, or else the whole machine.
  */
 function enteredAgain({ source, targets, reenters }: OutlineArrow): readonly string[] {
   if (!reenters) return [];
@@ -367,10 +367,10 @@ export interface Line {
 
 /**
  * A part of a chart that has its own picture: a machine that the chart runs, or the inside of a
- * closed state.
+ * collapsed state.
  */
 export interface Subchart {
-  /** Whether it is a machine that the chart runs, or a closed state. */
+  /** Whether it is a machine that the chart runs, or a collapsed state. */
   readonly kind: 'actor' | 'state';
   /** The name of the actor, or the path of the state. */
   readonly name: string;

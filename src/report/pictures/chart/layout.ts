@@ -47,7 +47,9 @@ export interface ChartLayout {
   readonly height: number;
   /** The states. Each comes after the state that contains it. */
   readonly states: readonly PlacedState[];
-  /** The lines without label, from where a state begins, or from a history state. */
+  /**
+   * The unlabeled lines: from an initial dot to its state, and from a history state to its default.
+   */
   readonly starts: readonly PlacedStart[];
   /** The transitions that are drawn as arrows. */
   readonly arrows: readonly PlacedArrow[];
@@ -72,7 +74,7 @@ export interface PlacedState extends Pick<OutlineState, 'path' | 'key' | 'kind'>
   readonly isRegion: boolean;
   /** Whether it is the whole chart and needs no frame. */
   readonly isBare: boolean;
-  /** Whether its inside has a picture of its own. */
+  /** Whether the state is collapsed, with its children drawn in a separate picture. */
   readonly isClosed?: true;
   /** Whether this box isn't a state, but a list of the states from which its arrows start. */
   readonly isList?: true;
@@ -103,14 +105,14 @@ export interface PlacedArrow extends Pick<OutlineArrow, 'name' | 'kind' | 'sourc
 }
 
 /**
- * Finds a place for every state and arrow of a chart, in one picture of any width. A large chart
- * gets shorter labels, but loses no arrow.
+ * Computes the position of every state and arrow of a chart, in one picture of any width. A large
+ * chart gets shorter labels, but loses no arrow.
  *
- * @param engine - The `layout` of ELK, as the package elkjs has it.
- * @param notes - What was counted: a line of small print for an arrow, by its name, or for a state,
- *   by its path.
- * @param place - A pane of the lab scrolls, and has no tables beside it: there, a chart keeps its
- *   details.
+ * @param engine - The `layout` function of the package elkjs.
+ * @param notes - Annotations such as coverage counts, by the name of an arrow or the path of a
+ *   state.
+ * @param place - With `pane`, a large chart keeps its details, because a pane of the lab scrolls
+ *   and has no tables beside it.
  *
  * Cost: up to eight runs of ELK, mostly two or none. It takes 0.2-0.5 s for its first graph and
  * some 20 ms for each one after it.
@@ -129,7 +131,10 @@ export async function chartLayout(
   return { ...layout, isShortened };
 }
 
-/** A chart whose `rowsPassed` exceeds this is laid out only once, and by a faster method. */
+/**
+ * A chart whose arrows cross more rows of states than this in total is laid out only once, and by a
+ * faster method.
+ */
 const thoroughRowsMax = 600;
 
 const detailedRowsMax = { page: 60, pane: thoroughRowsMax };
@@ -183,7 +188,7 @@ export function layoutCost(layout: ChartLayout, widthMax: number): number {
   return width / 2 + height + length / 4 + crossingCost * countCrossedArrows(layout);
 }
 
-/** A crossing is as bad as two more rows of states. */
+/** The cost of two lines crossing, which equals the height of two rows of states. */
 const crossingCost = 240;
 
 /** How often the lines of a layout cross. Arrows that share a line count once. */
@@ -206,8 +211,8 @@ function segmentsOf({ arrows, starts }: ChartLayout): readonly Box[] {
 }
 
 /**
- * Lays out a chart from top to bottom with ELK. If it is too wide, it is turned, or fewer states
- * stand side by side.
+ * Lays out a chart from top to bottom with ELK. If the result is too wide, the chart is laid out
+ * from left to right, or with fewer states side by side.
  */
 export async function columnLayout(
   outline: ChartOutline,
@@ -246,8 +251,8 @@ export async function columnLayout(
     if (narrower.cost < best.cost) best = narrower;
   }
   if (best.layout.width > widthMax) return best.layout;
-  // ELK fails on a few graphs with fixed ports. These keep the layout whose main path is less
-  // straight.
+  // ELK fails on a few graphs with fixed ports. In that case, keep the previous layout, whose main
+  // path is less straight.
   const straight = await arrange({ ...best.room, isThorough }, best.placed).catch(() => best);
   return !mustFit || straight.cost <= best.cost + 1.5 * crossingCost
     ? straight.layout
@@ -255,8 +260,8 @@ export async function columnLayout(
 }
 
 /**
- * Whether a chart is flat and much wider than deep, such as a state with many branches. It may fit
- * if it is turned.
+ * Whether a chart is flat and much wider than deep, such as a state with many branches. Such a
+ * chart may fit if it runs from left to right.
  */
 function isFan(drawn: DrawnOutline, { width, height }: ChartLayout): boolean {
   const isFlat =
@@ -429,7 +434,8 @@ export function headerPlace(
     crossings.every(([from, to]) => to + clearance <= left || from - clearance >= left + width);
   const places = [band.x, ...crossings.map(([, to]) => to + clearance)].sort((a, b) => a - b);
   const free = places.find(isFree);
-  // The layout adds room on the right.
+  // The width that fits the text to the right of all lines, because the layout widens a state on
+  // its right.
   const needed = largest(places) + width - band.x;
   return { shift: (free ?? band.x) - band.x, needed: free === undefined ? needed : 0 };
 }
@@ -448,8 +454,8 @@ function crossingsOf(band: Box, way: readonly Point[]): readonly Interval[] {
 }
 
 /**
- * A name for what is drawn of a chart, such as `participant-9c20f1-03ab77`: charts with the same
- * name look the same. It can name a file.
+ * A name that identifies the drawn content of a chart, such as `participant-9c20f1-03ab77`. Charts
+ * with the same name look the same. The name is valid as a file name.
  */
 export const chartName = memoize((outline: ChartOutline): string => {
   const text = JSON.stringify(outline);
@@ -461,9 +467,9 @@ export const chartName = memoize((outline: ChartOutline): string => {
 });
 
 /**
- * The largest chart that is laid out. At the limit on rows, a layout takes 20 s and 1 GB; the
- * largest of the bundled charts has 39. ELK's time also grows steeply with the levels, and its
- * stack with the states.
+ * The limits on a chart that is laid out. At the limit on rows crossed by arrows, a layout takes 20
+ * s and 1 GB; the largest bundled chart has 39. ELK's time also grows steeply with the nesting
+ * depth, and its stack with the number of states.
  */
 const limits = { rows: 20_000, levels: 24, states: 1000 };
 
@@ -515,9 +521,9 @@ export function requireDrawable(outline: ChartOutline): void {
 }
 
 /**
- * How many rows of states the arrows of a chart pass, all together, when each state stands below
- * those that lead to it. The layout keeps a node for each arrow in each row: its time and memory
- * grow with this number.
+ * The total number of rows that the arrows of a chart cross, if each state is placed below its
+ * predecessors. ELK makes a node for each arrow in each row, so its time and memory grow with this
+ * number.
  *
  * Cost: linear in states and arrows.
  */

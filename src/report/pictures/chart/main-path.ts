@@ -35,11 +35,11 @@ interface Link {
 }
 
 /**
- * Finds the way through a chart that its layout keeps straight. It visits the states that the chart
- * names. Otherwise it is a guess: it leads to the farthest final state, because the nearest is
- * often a cancellation; without one, to the farthest dead end, or else the farthest state. It
- * avoids errors and timeouts, and takes the first arrow of each state that gets there. A guess is
- * never the main path.
+ * Finds the path through a chart that its layout draws straight. The path visits the states in the
+ * chart's `mainPath`. Without those, it is a guess: it leads to the farthest final state, because
+ * the nearest is often a cancellation, or else to the farthest dead end or state. It avoids errors
+ * and timeouts, and takes the first suitable arrow of each state. A guessed path is never
+ * highlighted as the main path.
  *
  * Cost: linear in states and arrows, times their depth.
  */
@@ -95,13 +95,13 @@ class FlowFinder {
     if (!isKnown || !arrows.some(({ name }) => this.flow.main.has(name))) this.flow.main.clear();
   }
 
-  /** A state and those around it, the outermost first. */
+  /** The paths of a state's ancestors and of the state itself, the outermost first. */
   #lineOf(path: string): readonly string[] {
     const parent = this.#parents.get(path) ?? null;
     return parent === null ? [path] : [...this.#lineOf(parent), path];
   }
 
-  /** Places a state and those inside it. */
+  /** Adds a state and its descendants to the reading order. */
   #visit(state: OutlineState, { isMain, entry, exit }: Passage): void {
     const { places, straight, main } = this.flow;
     places.set(state.path, places.size);
@@ -135,7 +135,10 @@ class FlowFinder {
     }
   }
 
-  /** All regions of a parallel state are active, and any of them may move first. */
+  /**
+   * Visits the regions of a parallel state, all of which are active, and any of which may move
+   * first.
+   */
   #visitRegions(regions: readonly OutlineState[], isMain: boolean): void {
     if (isMain && regions.filter(isContainer).length > 1) this.#hasGuessed = true;
     for (const region of regions) {
@@ -213,7 +216,7 @@ class FlowFinder {
         (this.#links.get(path) ?? [])
           .filter(({ rank, to }) => rank <= rankMax && !passed.includes(to))
           .sort((one, other) => one.rank - other.rank);
-      // The map grows while it is visited.
+      // A breadth-first search: the loop also visits the entries that it adds to the map.
       const distances = new Map([[first, 0]]);
       let goal: string | undefined;
       for (const [path, distance] of distances) {

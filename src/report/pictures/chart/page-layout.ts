@@ -25,7 +25,7 @@ import { withStateLists } from './state-lists.ts';
  *
  * 1. a small chart with all its details;
  * 2. short labels, and one arrow for an event that leads from many states to one;
- * 3. an overview with closed compound states, each of which needs a picture of its own;
+ * 3. an overview with collapsed compound states, each of which needs a picture of its own;
  * 4. the longest arrows written into their states, without lines.
  *
  * @throws FaultlineError `FL601` for a chart that is too large for a picture.
@@ -65,8 +65,8 @@ const pictureWidthMax = (880 * faces.plain.size) / 11;
 const pictureHeightMax = 1800;
 
 /**
- * A chart with more states never shows actions, and one with many more is never drawn whole if it
- * has compound states.
+ * A chart with more states than this is drawn without its actions. Above `nestedStatesMax`, its
+ * compound states are always collapsed.
  */
 const smallStatesMax = 10;
 const nestedStatesMax = 30;
@@ -144,7 +144,8 @@ async function untangle(outline: DrawnOutline, setting: LayoutSetting): Promise<
       await attempt(withoutOnlyEntries([...written, ...branches], outline));
     if (best!.layout.width <= pictureWidthMax && countCrossedArrows(best!.layout) <= 3) break;
   }
-  // Without any line, the states stand below each other, which always fits.
+  // While the chart is too wide, replace more lines by text. Without any line, the states form one
+  // column, which always fits.
   const half = needed.slice(0, needed.length >> 1);
   for (const written of [branches, half, needed].filter(({ length }) => length > 0)) {
     if (best!.layout.width > pictureWidthMax) await attempt([...spare, ...written]);
@@ -156,8 +157,8 @@ async function untangle(outline: DrawnOutline, setting: LayoutSetting): Promise<
 const branchesMax = 4;
 
 /**
- * The lines that make a chart wide: of each state with many branches, all but the three that lead
- * on to the most.
+ * The lines that make a chart too wide. Of a state with many branches, these are all but three:
+ * those whose targets are on the straight path or have the most outgoing lines.
  */
 function extraBranches(outline: DrawnOutline): readonly Connection[] {
   const forward = connectionsOf(outline).filter((line) => !leadsBack(outline, line));
@@ -223,8 +224,8 @@ function rankLines(outline: DrawnOutline) {
   const reached = new Set([...starts, ...lines.filter(isStraight).map(({ target }) => target)]);
   for (const path of reached) {
     const branches = linesFrom(path);
-    // If a state has a branch to each step of a wizard, the lines from step to step matter more
-    // than these branches.
+    // If a state can jump to each step of a wizard, keep the lines from step to step rather than
+    // those jumps.
     const steps = branches.flatMap(({ target }) => (target === path ? [] : linesFrom(target)));
     const shortcuts = branches.filter(({ target }) =>
       steps.some((step) => step.target === target && spanOf(step) === 1),

@@ -44,7 +44,7 @@ export interface ChartMarks {
 
 /** Results to draw on top of a chart, such as a trace or coverage counts. */
 export interface ChartOverlay {
-  /** Words beside arrows and in states; for `chartLayout`, which makes room for them. */
+  /** Annotations for arrows and states. Pass them to `chartLayout`, which makes room for them. */
   readonly notes: Notes;
   readonly marks: ChartMarks;
   /** What the notes are about, as a line below the picture. */
@@ -57,7 +57,8 @@ export type SubchartLinks = (subchart: Subchart) => string | undefined;
 /**
  * Draws a chart in its layout.
  *
- * @param given - Unless they show a run, the picture has the main path and a legend.
+ * @param given - The parts to highlight. Unless these marks show a run, the picture also gets the
+ *   main path and a legend.
  * @param caption - A line below the chart.
  */
 export function chartPicture(
@@ -383,8 +384,8 @@ function lineText({ x, y, runs }: PlacedLine): SvgElement {
 }
 
 /**
- * The classes of a part. An arrow of a brief chart is never taken only if none of its transitions
- * is.
+ * The CSS classes of a state or arrow. An arrow that stands for several transitions is marked as
+ * never taken only if none of them is taken.
  */
 function markOf(part: string, marks: ChartMarks): readonly string[] {
   const { main, active, taken, never, classes } = marks;
@@ -416,7 +417,8 @@ export interface TraceInChart {
 }
 
 /**
- * Where the processes of a role are after some steps of a trace, and the way that led them there.
+ * Makes the overlay that shows a trace in a role's chart: the current states of its processes, and
+ * the transitions that led there.
  */
 export function traceInChart(shown: TraceInChart): ChartOverlay {
   const { trace, parts, role, process } = shown;

@@ -63,7 +63,7 @@ interface Routed extends Route {
 
 /**
  * Routes lines with at most two bends, one after the other, each with a free place for its label. A
- * line that finds none goes first in the next round. Lines to the same state may merge.
+ * line that can't be routed is tried first in the next round. Lines to the same state may merge.
  *
  * @returns Undefined if there is too little room.
  *
@@ -177,7 +177,7 @@ function candidatesOf({ from, to, solids }: Wire, others: readonly Routed[]) {
   const found: Pick<Routed, 'points' | 'length' | 'cost'>[] = [];
   for (const start of starts) {
     for (const end of ends) {
-      // A loop stands above its state, and a detour hangs below.
+      // Prefer routes above the states for self-loops, and below them for other lines.
       const isAbove = start.axis === 'y' && start.sign < 0 && end.sign < 0;
       const extra = start.cost + end.cost + (isAbove === (from.box === to.box) ? 0 : costs.above);
       for (const bends of bendsBetween(start, end)) {
@@ -273,7 +273,8 @@ function labelPlace(
     return stops.slice(1).flatMap((stop, at) => {
       const spare = stop - stops[at]! - size;
       const fits = spare >= 16;
-      // Only the label of a loop or a turn may be longer than its line.
+      // A label may be longer than its segment only in the middle segment of a route with two
+      // bends.
       if (!fits && (index !== 1 || segments.length < 3 || cuts.length > 0)) return [];
       // Labels stay near the start of vertical lines, so that those of lines from the same row are
       // aligned.

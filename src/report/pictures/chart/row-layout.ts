@@ -33,8 +33,8 @@ export interface Placement {
 
 /**
  * Lays out a small chart with its main path in one row, and each other state below those that lead
- * to it. A layered layout can't: it puts the target of every arrow in a later column, which makes a
- * chart twice as wide.
+ * to it. ELK's layered layout can't do that: it puts the target of every arrow in a later column,
+ * which makes a chart twice as wide.
  *
  * The states get cells of a grid with room to spare, then the lines are routed, and then unused
  * room is cut out.
@@ -59,7 +59,7 @@ export function rowPlacement(
     const found = routed(chart, grid);
     const width = found?.placement.width ?? Infinity;
     if (width <= widthMax && found!.cost < (best?.cost ?? Infinity)) best = found;
-    // A little slack often saves a bend. More only helps if the lines didn't fit.
+    // Try a little extra space, which often saves a bend. Try more only if the lines didn't fit.
     if (slack > 0 && (best ?? found) !== undefined) break;
   }
   return best?.placement;
@@ -285,7 +285,7 @@ function routed({ outline, root, nodes, links }: Chart, { boxes, anchors }: Grid
   const starts = new Map<string, Box>();
   for (const { path, initial } of nodes.filter(({ kind }) => kind === 'compound')) {
     const first = nodes.find((node) => node.path === initial)!;
-    // The main path may enter the initial state from outside, where the dot would be.
+    // Move the initial dot up if an arrow of the main path enters the state where the dot would be.
     const isTaken = links.some(
       ({ from, to, isMain }) => isMain && holds(first, to) && !holds(first, from),
     );
@@ -298,8 +298,7 @@ function routed({ outline, root, nodes, links }: Chart, { boxes, anchors }: Grid
   const titleOf = (node: Node) => ({ ...boxOf(node), ...sizeOf([node.words]) });
   const fixed = [...frames.map(titleOf), ...dots.map(([, dot]) => dot)];
   const wires = links.map(({ from, to, ...link }): Wire => {
-    // Two lines between the same states, and the two ends of a loop, keep to both sides of the
-    // middle.
+    // Shift opposite lines between two states apart, and likewise the two ends of a loop.
     const hasTwin = !link.isMain && links.some((one) => one.from === to && one.to === from);
     const aside = hasTwin ? 16 * Math.sign(boxOf(to).y - boxOf(from).y) : 0;
     const endAt = (node: Node, other: Node, loopSide: number) => {

@@ -17,9 +17,9 @@ import {
 import { flowOf } from './main-path.ts';
 
 /**
- * The chart as it is drawn. It has names in place of code, and a transition that doesn't leave its
- * state has no line, but is written into the state. It also keeps what only the whole chart tells:
- * its main path, and the order of alternatives.
+ * Prepares a chart for drawing. Names replace code, and a transition that doesn't leave its state
+ * becomes text in that state. The main path and the order of alternative transitions are recorded,
+ * because a picture of a part of the chart can't derive them.
  */
 export function drawnOutline(outline: DrawnOutline): DrawnOutline {
   if (outline.main !== undefined) return outline;
@@ -45,8 +45,8 @@ export function drawnOutline(outline: DrawnOutline): DrawnOutline {
 }
 
 /**
- * The chart with all its states and arrows, but without actions, descriptions and tags. An event of
- * the only actor of a state doesn't repeat its name.
+ * The chart with all its states and arrows, but without actions, descriptions and tags. If a state
+ * has only one actor, the labels of that actor's events omit its name.
  */
 export function withShortLabels(outline: DrawnOutline): DrawnOutline {
   const { states, arrows } = outline;
@@ -76,8 +76,8 @@ export function hasDetails({ states, arrows }: ChartOutline): boolean {
 }
 
 /**
- * What is inside a state, as a chart of its own. Arrows that leave the state say where they lead.
- * One that enters it is shown if its target would otherwise look unreachable.
+ * Makes a chart of the inside of a state. Arrows that leave the state name their targets. An arrow
+ * that enters the state is shown only if its target would otherwise look unreachable.
  */
 export function insideOf(whole: ChartOutline, path: string): DrawnOutline | undefined {
   const outline = drawnOutline(whole);
@@ -128,12 +128,12 @@ export function withoutLine(arrow: DrawnArrow, outline: ChartOutline): DrawnArro
 }
 
 /**
- * An overview in which some states are closed. An arrow that crosses the border of one starts or
- * ends there, and names the state inside. Those that lead out of it on the same event to the same
- * state become one. Their alternatives, and all other arrows of a closed state, are left to
- * {@link insideOf}. The closed state lists their events.
+ * Makes an overview in which some compound states are collapsed. An arrow that crosses the border
+ * of a collapsed state starts or ends at that border, and names the inner state. Arrows that leave
+ * it on the same event for the same target are merged. Its other arrows appear only in
+ * {@link insideOf}, and the collapsed state lists their events.
  *
- * @param closed - The paths of states of which none is inside another.
+ * @param closed - The paths of the states to collapse, none of which is inside another.
  * @param notes - Arrows with a note keep their own labels.
  */
 export function withClosedStates(
@@ -196,8 +196,8 @@ export function withClosedStates(
 }
 
 /**
- * The events that would vanish from the picture if a state were closed, apart from the results of
- * its actors.
+ * The events that would vanish from the picture if a state were collapsed, apart from the results
+ * of its actors.
  */
 function eventsInside({ arrows }: DrawnOutline, path: string): readonly string[] {
   const isInside = (other: string) => other === path || isWithin(other, path);
@@ -211,10 +211,16 @@ function eventsInside({ arrows }: DrawnOutline, path: string): readonly string[]
   return [...listed, `and ${events.size - listed.length} more`];
 }
 
-/** A longer list of events would make a closed state as large as an open one. */
+/**
+ * The maximum number of events that a collapsed state lists. More would make it as large as an
+ * expanded one.
+ */
 const innerEventsMax = 8;
 
-/** Longer names of the states inside a closed one would make its arrows too wide. */
+/**
+ * The maximum length of the inner state names in an arrow of a collapsed state. Longer names would
+ * make the label too wide.
+ */
 const innerNamesLengthMax = 32;
 
 /** The guard of one arrow that stands for several. */
@@ -225,7 +231,8 @@ function sharedGuard(arrows: readonly DrawnArrow[]): string {
 }
 
 /**
- * Whether a transition leads to its own state without leaving it: only what is inside starts again.
+ * Whether a transition targets its own source without exiting it, so that only the source's
+ * children restart.
  */
 function restarts({ source, targets, reenters }: OutlineArrow): boolean {
   return !reenters && targets.length > 0 && targets.every((target) => target === source);

@@ -74,8 +74,8 @@ const emptyBox = {
 } as const;
 
 /**
- * The arrows with the same label and the same target. One from the parent of its target is a group
- * by itself.
+ * Groups the arrows that have the same label and target. An arrow from the parent of its target
+ * forms a group by itself.
  */
 function groupsIn({ states, arrows, main }: DrawnOutline): readonly (readonly DrawnArrow[])[] {
   const byPath = new Map(states.map((state) => [state.path, state]));

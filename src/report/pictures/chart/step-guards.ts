@@ -1,6 +1,6 @@
 /**
- * Words the condition of an arrow of an automaton, from the guards that its steps have passed and
- * failed.
+ * Derives the condition that labels an arrow of an automaton, from the guards that the arrow's
+ * steps have passed and failed.
  */
 import type { RoleStep } from '../../../check/coverage/explored-steps.ts';
 import {
@@ -179,8 +179,8 @@ function alternativesOf(transition: OutlineArrow, chart: ChartOutline): readonly
 }
 
 /**
- * Whether the description of a transition says when it is taken. Without alternatives, it says what
- * the transition does.
+ * Whether a transition is conditional, so that its description says when it is taken. Otherwise,
+ * the description says what it does.
  */
 function isChoice(transition: OutlineArrow, chart: ChartOutline): boolean {
   const { kind, guard } = transition;
@@ -204,8 +204,8 @@ function testOf(transition: OutlineArrow, isTrue: boolean, chart: ChartOutline):
 }
 
 /**
- * The guard of a step that stays in its state: the first one that it has passed, after those that
- * would have ignored the event.
+ * The condition of a step that stays in its state: the first guard that it passed, and the failed
+ * guards that would have made the chart ignore the event.
  */
 export function guardOfStay(step: RoleStep, chart: ChartOutline): string | null {
   const tests = testsIn(step, chart);
@@ -217,8 +217,8 @@ export function guardOfStay(step: RoleStep, chart: ChartOutline): string | null 
 }
 
 /**
- * The most informative guard that a step has passed: the last guard that a rival step hasn't passed
- * or, without rivals, the first guard that leads to a state.
+ * The most informative guard that a step has passed: the last guard that a step with another target
+ * hasn't passed or, without such steps, the first guard that leads to a state.
  */
 function mainTest(tests: readonly Test[], rivals: readonly (readonly Test[])[]): Test | undefined {
   const passed = tests.filter(({ isTrue }) => isTrue);
@@ -231,8 +231,8 @@ function resultOf({ guard }: Test, tests: readonly Test[]): boolean | undefined 
 }
 
 /**
- * Whether another step had the opposite result. A step that ends without an `always` doesn't list
- * its failed guard.
+ * Whether another step had the opposite result for this guard. The guard of an `always` transition
+ * can also count as failed if that step doesn't list it.
  */
 function excludes(test: Test, other: readonly Test[]): boolean {
   const result = resultOf(test, other);

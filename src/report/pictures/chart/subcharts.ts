@@ -27,15 +27,16 @@ export interface ChartPage extends ChartScope {
 }
 
 /**
- * Lays out a chart, the states that its picture closes, and the machines that run as its actors.
+ * Lays out a chart, its collapsed states, and the machines that run as its actors, each as a
+ * separate picture.
  *
  * @param first - The part to begin with.
  * @param family - All charts, by name.
- * @param overlay - What is known of the first chart.
- * @returns The first part, then the others: closed states right after their overview, machines in
- *   the order in which they are named.
- * @throws FaultlineError `FL601` for a first chart that is too large for a picture. The others are
- *   left out.
+ * @param overlay - The results to draw on the first chart.
+ * @returns The first part, then the others: collapsed states right after their overview, machines
+ *   in the order in which they are named.
+ * @throws FaultlineError `FL601` for a first chart that is too large for a picture. Other charts
+ *   that are too large are left out.
  *
  * Cost: one layout for each picture, of at most 50 machines.
  */
@@ -47,13 +48,13 @@ export async function chartPages(
 ): Promise<readonly ChartPage[]> {
   const places = new Map<string, number>();
   const pages: ChartPage[] = [];
-  // The list grows while it is visited.
+  // The loop also visits the machines that it appends to this list.
   const machines = [first];
   const addPage = async (part: ChartScope): Promise<void> => {
     const { children } = family.get(part.chart) as RelatedChart;
     const outline = outlineOf(part, family);
     const known = part.chart === first.chart ? overlay : undefined;
-    // The parts of a large chart have the labels of its overview.
+    // The picture of a collapsed state uses the same short labels as the chart's overview.
     const isPart = part !== first && part.inside !== undefined;
     const layout = await pageLayout(
       isPart ? withShortLabels(outline) : outline,
@@ -86,7 +87,7 @@ export async function chartPages(
 const machinesMax = 50;
 
 /**
- * Lays out a chart and the states that its picture closes, without the machines that it runs. See
+ * Lays out a chart and its collapsed states, without the machines that it runs. See
  * {@link chartPages}.
  */
 export function outlinePages(
@@ -114,8 +115,9 @@ function keyOf({ chart, inside }: ChartScope): string {
 const headHeight = 28;
 
 /**
- * Draws all pages in one picture. It shows the first chart, with its closed states below it. The
- * names of other pages are links that show them instead, in a browser that opens the file.
+ * Combines all pictures of a chart in one SVG, which shows the first chart with its collapsed
+ * states below it. If a browser opens the file, a click on the name of another chart switches to
+ * that chart.
  *
  * Source: W3C, "Scalable Vector Graphics (SVG) 2", section 16.3, "Linking into SVG content".
  */

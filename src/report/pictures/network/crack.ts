@@ -3,7 +3,7 @@ import { apart, between, toward, type Box, type Point } from '../geometry.ts';
 import { element, numberText, pointsText, type SvgElement } from '../svg.ts';
 import { centerOf, pathPoint, type Dimensions } from './pieces.ts';
 
-/** A jagged line between processes that a partition separates. */
+/** The jagged line that shows a network partition between processes. */
 export interface Crack {
   readonly points: readonly Point[];
   /** Whether messages pass in one direction. */
@@ -150,7 +150,7 @@ function joined(segments: Segment[]): readonly (readonly Point[])[] {
   return lines;
 }
 
-/** How far the corners of a crack are from its line, and how far they are moved along it. */
+/** The offsets of the corners of a partition's zigzag: across its line, and along it. */
 const jags = [
   [9, 0.15],
   [-9, -0.2],
@@ -193,7 +193,10 @@ export function crackBetween(cracks: readonly Crack[], from: Point, to: Point): 
   return parts.length === 0 ? undefined : between(from, to, Math.min(...parts));
 }
 
-/** The crack that breaks the plate into a left and a right half, if it is the only one. */
+/**
+ * The partition line that splits the picture's background into a left and a right half, if there is
+ * no other such line.
+ */
 export function splitOf(
   cracks: readonly Crack[],
   { width, height }: Dimensions,
@@ -230,7 +233,8 @@ export function plateElement(cracks: readonly Crack[], plate: Dimensions): SvgEl
 }
 
 /**
- * A crack, which is widest in its middle. One that lets messages pass in one direction is dashed.
+ * Draws the jagged line of a partition, widest in its middle. It is dashed if messages pass in one
+ * direction.
  */
 export function crackElement({ points, oneWay }: Crack, widthMax = 8): SvgElement {
   const d = `M${points.map(pathPoint).join('L')}`;

@@ -21,7 +21,10 @@ export function barPiece(bar: DrawnBar, width: number): Piece {
   return { kind: 'gauge', width, height: isTight && amount !== '' ? 47 : 31, content };
 }
 
-/** A bar or a ring along a path. The lab drains those of the class `untimed` while time passes. */
+/**
+ * Draws a countdown as a bar or ring along a path. The lab animates those with the class `untimed`
+ * while simulated time passes.
+ */
 export function drainElements(bar: DrawnBar, d: string, width: number): readonly SvgElement[] {
   const { hue, left, text } = bar;
   const stroke = (kind: string, own: number) =>
@@ -95,9 +98,9 @@ const cellSizes = {
   votes: { width: 14, height: 14, gap: 3, padding: 8 },
   log: { width: 22, height: 22, gap: 3, padding: 8 },
   queue: { width: 84, height: 30, gap: 28, padding: 22 },
-  /** A queue that has a row of its own on a large plate. */
+  /** The cell size for a queue that has its own row in a large picture. */
   wide: { width: 104, height: 34, gap: 44, padding: 22 },
-  /** The log inside a group. */
+  /** The cell size for the log inside a group of replicas. */
   large: { width: 42, height: 32, gap: 5, padding: 22 },
 } as const;
 
@@ -153,8 +156,8 @@ export function cellsPiece(
 }
 
 /**
- * An arrow to the cell that a cell watches: straight to a neighbor, else above the cells in
- * between.
+ * Draws an arrow from a queue's cell to the cell that it watches: straight to a neighbor, and
+ * otherwise above the cells in between.
  */
 function watchElement(from: Box, to: Box, gap: number): SvgElement {
   const way = Math.sign(to.x - from.x);

@@ -7,7 +7,7 @@ import { inFlightPicture } from './network-picture.ts';
 
 /**
  * Draws a close-up of the last state of an ending that a lesson compares. It leaves out the
- * messages in flight, and the tags that name harm, because the heading of the picture does that.
+ * messages in flight, and the tags that describe damage, which the heading already names.
  */
 export function endingPicture(ending: FollowedEnding, room: DrawingArea): Picture {
   const { end, shows, title } = ending;

@@ -50,8 +50,8 @@ export function edgeOf(thing: PlacedProcess, towards: Point, gap = 3): Point {
 }
 
 /**
- * The links between things, and the lines from cells to their owners. Their labels take space on
- * the plate.
+ * Draws the links between processes and resources, and the lines from cells to their owners. It
+ * reserves the space of their labels.
  */
 export function linkElements(
   links: readonly DrawnLink[],
@@ -112,8 +112,8 @@ export function lineBetween(
 }
 
 /**
- * A line from one row or column to the next. It has a step in its middle, unless the two things
- * face each other.
+ * A line from one row or column to the next. It has two bends in its middle, unless its ends are
+ * directly opposite.
  */
 function stepped(from: PlacedProcess, to: PlacedProcess, kind: ProcessLayout['kind']): Point[] {
   const a = centerOf(from);

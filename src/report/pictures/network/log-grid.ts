@@ -14,7 +14,7 @@ export function logOf({ cells, leader }: DrawnThing): DrawnCells | undefined {
   return leader === undefined ? cells.find(({ kind }) => kind === 'log') : undefined;
 }
 
-/** The things whose logs are aligned in a grid: none, or at least two. */
+/** The processes whose logs are aligned in a grid: none, or at least two. */
 export function peersWithLogs<Thing extends DrawnThing>(
   things: readonly Thing[],
 ): readonly Thing[] {
@@ -31,9 +31,9 @@ const top = 50;
 const crackHeight = 14;
 
 /**
- * The logs of peers, aligned by entry, with a title and a legend. A partition cracks the grid. Of
- * long logs, it shows the end. The grid is as high as it needs to be, which is more than its room
- * only if its rows would be unreadable.
+ * Draws the logs of peers in a grid, aligned by entry, with a title and a legend. A partition is
+ * drawn across the grid. Long logs show only their end. The grid exceeds the available height only
+ * if its rows would otherwise be unreadable.
  */
 export function logGrid(peers: readonly DrawnThing[], room: GridRoom): Piece {
   const { width, partition } = room;

@@ -35,7 +35,7 @@ export interface Way {
   /** The control point of a curve. It bends where other processes are in between. */
   readonly bend: Point;
   readonly end: Point;
-  /** Whether it ends at a crack or at a dead process. */
+  /** Whether the route ends early, at a partition or at a crashed process. */
   readonly isBlocked: boolean;
 }
 
@@ -198,8 +198,8 @@ interface Flight {
 }
 
 /**
- * A message with its labels. It is drawn where it ends up; custom properties lead back to its
- * start.
+ * Draws a message with its labels at its final position. CSS custom properties hold the offset to
+ * its start, for the animation.
  */
 export function flightElement(
   placed: PlacedEnvelope,

@@ -39,7 +39,10 @@ import {
 import { shownThingSays } from './primitives.ts';
 import { drawnMessage } from './process-look.ts';
 
-/** Draws the picture of a step: the one picture of the lab, of stories, slides and files. */
+/**
+ * Draws the processes and the messages in flight at a step. The lab, stories, slides and saved
+ * files all use this picture.
+ */
 export function drawInFlight(picture: InFlightPicture, title: string): Picture {
   const { layout, things, cracks, grid, step, details } = picture;
   const surface = { ...layout, taken: [...picture.taken], lines: [...picture.lines] };
@@ -237,7 +240,7 @@ function travelerElement(picture: InFlightPicture, one: PlacedEnvelope, surface:
   return flightElement(arrived, surface, { from: centerOf(one), kind: 'traveler', labeled });
 }
 
-/** A message that has bounced and is no longer in flight. */
+/** Draws a message that has bounced off its blocked route and is no longer in flight. */
 function looseDot(
   picture: InFlightPicture,
   message: Envelope,

@@ -17,11 +17,14 @@ import { ticksText } from '../../step-words.ts';
 export interface FrameOptions {
   /** The available space. By default, that of a picture in a file. */
   readonly room?: DrawingArea | undefined;
-  /** Returns the looks after a step. By default, the looks that the protocol declares. */
+  /**
+   * Returns how the processes are drawn after a step. By default, as the protocol's `looks`
+   * declare.
+   */
   readonly looksAt?: ((step: Step) => StateLooks) | undefined;
   /**
-   * Where the logs of peers are: in a grid beside the plate, next to each process (the default), or
-   * elsewhere.
+   * Where the logs of peers are: in a grid beside the processes, next to each process (the
+   * default), or elsewhere.
    */
   readonly logs?: 'grid' | 'beside' | 'elsewhere' | undefined;
   /**
@@ -29,11 +32,11 @@ export interface FrameOptions {
    * it needs.
    */
   readonly run?: readonly Step[] | undefined;
-  /** The ids of the things to draw, for a close-up. All by default. */
+  /** The ids of the processes and resources to draw, for a close-up. All by default. */
   readonly only?: readonly string[] | undefined;
 }
 
-/** The places that are the same in all pictures of a run. */
+/** The layout that all pictures of a run share, so that nothing jumps between steps. */
 interface Frame {
   readonly layout: ProcessLayout;
   /** The area for the grid of logs. */
@@ -45,8 +48,8 @@ interface Frame {
 const usualArea: DrawingArea = { width: 768, height: 480, isTouched: false };
 
 /**
- * Caches the frames of each run or model, because a frame takes longer to compute than the rest of
- * a picture.
+ * Caches the shared layouts of each run or model, because they take longer to compute than the rest
+ * of a picture.
  */
 const frames = new WeakMap<object, Map<string, Frame>>();
 
@@ -87,15 +90,15 @@ export function frameOf(step: Step, options: FrameOptions, isOutgrown = false): 
     ...framed(members, room, hasGrid ? peersWithLogs(first).length : 0),
     partners: partnersOf(first, pairs),
   };
-  // Resizing a window asks for a frame for each size, so the cache needs a limit.
+  // Limit the cache, because resizing a window asks for a layout at each size.
   if (known.size > 8) known.clear();
   known.set(key, frame);
   return frame;
 }
 
 /**
- * The pairs that some messages and links join. If one process talks to the only one of a role, so
- * may its peers.
+ * The pairs of processes that communicate, given some messages and links. If a process talks to the
+ * only process of a role, its peers are assumed to do so too.
  */
 function partnersOf(
   things: readonly DrawnThing[],
@@ -130,7 +133,8 @@ function laterSteps(
 }
 
 /**
- * For each process, its initial look and all looks that its role has in the given steps.
+ * For each process, its initial drawing and every drawing that its role has in the given steps, so
+ * that the layout can reserve room for all.
  *
  * @param unknown - What else can happen, if the steps are only a sample.
  */
@@ -156,7 +160,7 @@ function membersOf(
   });
 }
 
-/** The least width of a picture, in pixels, that has the grid of logs beside its plate. */
+/** The minimum width of a picture, in pixels, that has the grid of logs beside the processes. */
 export const gridBesideFrom = 800;
 
 /**
@@ -199,7 +203,7 @@ const sampleRun = memoize((model: Model): readonly Step[] => {
 
 /**
  * Prepares processes for drawing: removes the logs that are drawn elsewhere, and adds the running
- * timers of roles without looks.
+ * timers of roles for which the protocol declares no `looks`.
  */
 export function shownThings(
   { state, model }: Step,

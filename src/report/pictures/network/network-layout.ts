@@ -14,8 +14,8 @@ export interface DrawingArea {
 }
 
 /**
- * A process or resource to place, as it looks at different times. The first entry is its initial
- * look.
+ * A process or resource to place, with its drawings at different times. The first entry is the
+ * initial one.
  */
 type Member = readonly [ShownThing, ...ShownThing[]];
 
@@ -29,7 +29,7 @@ export interface ProcessLayout extends Dimensions {
   readonly kind: 'ring' | 'rows' | 'columns';
   /** The position of each process or resource, in the order in which they were given. */
   readonly seats: readonly Seat[];
-  /** The ellipse through the seats of a ring, if it is round. */
+  /** The ellipse on which the processes of a ring lie, if the ring is round. */
   readonly orbit?: Box | undefined;
 }
 
@@ -52,9 +52,9 @@ interface Plan extends Dimensions {
 type Band = readonly number[];
 
 /**
- * Places things as large as they fit into an area. Peers stand on a ring. Several roles have a
- * column or a row each, so that most messages go between neighbors. If nothing fits, the picture is
- * taller than the area.
+ * Places processes and resources in an area, at the largest scale that fits. Peers stand on a ring.
+ * Several roles have a column or a row each, so that most messages go between neighbors. If nothing
+ * fits, the picture is taller than the area.
  */
 export function processLayout(members: readonly Member[], area: DrawingArea): ProcessLayout {
   const isCompact = area.width < compactBelow;
@@ -94,7 +94,7 @@ export function processLayout(members: readonly Member[], area: DrawingArea): Pr
 
 type Way = (plan: Plan, bands: readonly Band[]) => Placing;
 
-/** The arrangements that suit some members, the best one first. */
+/** The arrangements, such as a ring or rows, that suit these processes, the best one first. */
 function waysFor(
   members: readonly Member[],
   bands: readonly Band[] | undefined,
@@ -129,7 +129,7 @@ function bandsOf(members: readonly Member[]): readonly Band[] | undefined {
     return [[store], [...starts.keys()].filter((index) => index !== store)];
   }
   if (roles.length === starts.length && logs === 0 && !hasFile) return undefined;
-  // Clients stand between their servers and their file.
+  // If there is a shared file, put the clients between the servers and the file.
   const rankOf = ([first = 0]: Band) =>
     hasFile ? ['tile', 'sheet'].indexOf(starts[first]?.shape ?? '') : 0;
   const bands = roles
@@ -292,7 +292,8 @@ function inColumns(plan: Plan, bands: readonly Band[]): Placing {
   for (const [column, { band, own, reach, starts }] of columns.entries()) {
     const x = margin + (across.starts[column] ?? 0) - reach.x;
     const ys = own.map((one, at) => margin + (starts[at] ?? 0) - one.reach.y);
-    // Notes come and go, so the shapes are centered, as far as there is room.
+    // Center the shapes rather than their notes, as far as there is room, because notes change from
+    // step to step.
     const free = starts[0] ?? 0;
     const off = (height - (ys[0] ?? 0) - (ys.at(-1) ?? 0)) / 2;
     const shift = Math.max(-free, Math.min(free, off));

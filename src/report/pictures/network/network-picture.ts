@@ -38,16 +38,23 @@ export interface InFlightDetails extends FrameOptions {
   readonly omittedAt?: ((step: Step) => ReadonlySet<number> | undefined) | undefined;
   /** The properties whose violation is pointed out. */
   readonly violated?: readonly string[] | undefined;
-  /** The part of the step that is playing. By default, time stands still after the step. */
+  /**
+   * The phase of the step's animation to draw. By default, the picture shows the state after the
+   * step.
+   */
   readonly beat?: Beat | undefined;
   /**
-   * Whether time passes. Then labels have only the types of messages, and those that bounce fade.
+   * Whether simulated time is running. Labels then show only the types of messages, and blocked
+   * messages fade out.
    */
   readonly isRunning?: boolean | undefined;
   /** Whether messages go without labels, as in a figure that runs by itself. */
   readonly isUnlabeled?: boolean | undefined;
   readonly words?: UserWords | undefined;
-  /** Whether a corner of the plate has the last reply to the client, who is no process. */
+  /**
+   * Whether a corner of the picture shows the last reply to a client that isn't modeled as a
+   * process.
+   */
   readonly showsReply?: boolean | undefined;
   /**
    * A message in flight that its receiver ignores, as in {@link channelText}, and why. It bounces
@@ -94,7 +101,7 @@ export interface InFlightPicture extends Dimensions, Terrain, Omit<Drawing, 'thi
   /** The loops and links. */
   readonly ties: readonly SvgElement[];
   readonly harms: readonly SvgElement[];
-  /** The last reply to the client, if it has room. */
+  /** The loops around quorums, and the links between processes. */
   readonly reply: { readonly text: string; readonly element: SvgElement } | undefined;
   /** The boxes that are already covered, which further labels must avoid. */
   readonly taken: readonly Box[];
@@ -169,10 +176,10 @@ export function inFlightPicture(step: Step, details: InFlightDetails = {}): InFl
 }
 
 /**
- * Places the links, loops and tags for harm, before any messages. The tags get the first choice of
- * a place.
+ * Places the links, the loops around quorums and the tags that describe damage, before any
+ * messages. The tags get the first choice of a place.
  *
- * @param step - The step whose refusal is drawn instead of a link.
+ * @param step - If this step's message is refused, the refusal is drawn instead of a link.
  */
 function tiesAndHarms(
   drawing: Pick<Drawing, 'links' | 'loops'>,
@@ -184,17 +191,18 @@ function tiesAndHarms(
   const isRefused = things.some(({ id, refusal }) => id === to && refusal !== '');
   const links = drawing.links.filter((link) => !isRefused || link.from !== from || link.to !== to);
   const harmed = things.filter(({ harm }) => harm !== '');
-  // This call only records where the links run, so that the tags for harm can avoid them.
+  // This call only records where the links run, so that the tags that describe damage can avoid
+  // them.
   if (harmed.length > 0) linkElements(links, things, { ...surface, taken: [] });
   const harms = harmed.map((thing) => {
     const { harm, boxes } = thing;
     const tags = tagPieces(harm, 'harm', 'cross');
     const tag = tags.at(-1) as Piece;
     const box = around(boxes);
-    // If there is no free place, the tag for the harm covers something less important.
+    // If there is no free place, the tag that describes the damage covers something less important.
     const beside = takeBeside(surface, boxes, tags);
     const place = beside?.place ?? keptOn(surface, { ...box, ...tag });
-    // A line connects the tag to the harmed process.
+    // A line connects the tag to the damaged process.
     const ends = [centerOf(place), edgeOf({ ...thing, boxes: [] }, centerOf(place), 0)];
     const line = element('path', { class: 'spark', d: `M${ends.map(pathPoint).join('L')}` });
     return { line, tag: pieceAt(beside?.piece ?? tag, place) };
@@ -238,11 +246,14 @@ function isCrowded(things: readonly PlacedProcess[]): boolean {
   return things.some((one, at) => things.slice(at + 1).some((other) => touches(one, other)));
 }
 
-/** The height of a line of the errors in looks, which are below the plate. */
+/**
+ * The line height of the error messages about a protocol's `looks`, which are printed below the
+ * picture.
+ */
 export const problemHeight = 18;
 const problemsMax = 8;
 
-/** The space between the logs and the border of their plate. */
+/** The space between the grid of logs and the border of its background. */
 export const gridPadding = 16;
 
 function gridPiece(things: Drawing['things'], box: Dimensions, partition?: Partition): Piece {
@@ -277,7 +288,7 @@ function placedAt(
   };
 }
 
-/** Small boxes along a crack, which labels and dots keep clear of. */
+/** Small boxes along the line of a partition, which labels and dots keep clear of. */
 function crackBoxes({ points }: Crack): readonly Box[] {
   return points.slice(1).flatMap((to, index) => {
     const from = points[index] as Point;

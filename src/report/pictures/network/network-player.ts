@@ -122,7 +122,8 @@ function stateInPicture(step: Step | undefined): StateRecord | undefined {
 }
 
 /**
- * A run with more steps gets no space-time diagram, which would use up the bytes for its pictures.
+ * The maximum number of steps for a page with a space-time diagram. A longer diagram would leave
+ * too few of the page's bytes for the other pictures.
  */
 const diagramStepsMax = 40;
 

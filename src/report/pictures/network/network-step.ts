@@ -9,12 +9,12 @@ import { fillOf } from '../../../protocol/valid-look.ts';
 import { channelText, envelopeOf } from '../../step-words.ts';
 
 /**
- * A part of a step as the picture plays it: its cause travels, the state changes, new messages
- * leave.
+ * A phase of a step's animation: the triggering message travels (`cause`), the state changes
+ * (`change`), and new messages leave (`sending`).
  */
 export type Beat = 'cause' | 'change' | 'sending';
 
-/** A step, divided into beats. */
+/** A step, divided into the phases of its animation. */
 export interface StagedStep {
   /** The phases of the animation, in order. A step without a visible change has fewer. */
   readonly beats: readonly Beat[];
@@ -24,12 +24,12 @@ export interface StagedStep {
   readonly sent: ReadonlySet<number>;
 }
 
-/** A step, divided into beats; undefined for an initial state. */
+/** Divides a step into the phases of its animation. Undefined for an initial state. */
 export function stagedStepTo({ before, taken, state }: Step): StagedStep | undefined {
   return before && taken && stagedStep(taken.action, before.state, state);
 }
 
-/** Divides the step between two states into beats. */
+/** Divides the step between two states into the phases of its animation. */
 export function stagedStep(action: Action, before: StateRecord, after: StateRecord): StagedStep {
   const changes = changesBetween(before, after);
   const changed = new Set(
@@ -83,7 +83,7 @@ export function stepMessage({ taken }: Step): Envelope | undefined {
   return envelopeOf(action);
 }
 
-/** What passes between a process and a user, who is not part of the protocol. */
+/** The requests and replies between a process and a user, who is not part of the protocol. */
 export interface UserWords {
   readonly request?: { readonly to: string; readonly text: string } | undefined;
   readonly reply?: { readonly from: string; readonly text: string } | undefined;
@@ -123,7 +123,7 @@ export function unusedMessages(
  * The processes that violate a property after a step.
  *
  * A monitor doesn't name processes. For its violation, these are the process that caused it and
- * those that look the same, such as a second leader of a term.
+ * those that are drawn the same, such as a second leader of a term.
  *
  * @param names - The violated properties to consider.
  */
@@ -140,7 +140,7 @@ export function violatorsIn(step: Step, names: readonly string[]): ReadonlySet<s
     const fields = Object.keys(context).filter((field) => context[field] !== null);
     return ['state', ...fields].some((field) => causes.has(`${id} ${field}`)) ? id : [];
   });
-  // Prefer the processes whose looks stand out, since they are the ones in conflict: two leaders,
+  // Prefer the processes that are drawn filled, since they are the ones in conflict: two leaders,
   // or a commit and an abort.
   const apart = own.filter((id) => isSetApart(step.looks.processes[id] ?? {}));
   const last = step.taken?.action;

@@ -13,9 +13,9 @@ export const networkColors = {
 };
 
 /**
- * The style of the picture. An element has its hue as a class: `f1` fills it, `w1` with the wash
- * and `l1` with the color of lines; `s1` strokes it, and `t1` with the fill. So a file with one
- * theme needs no custom properties.
+ * The CSS rules of the picture. Classes select an element's hue: for hue 1, `f1` fills with the
+ * solid color, `w1` with the pale one and `l1` with the line color; `s1` strokes with the line
+ * color, and `t1` with the solid one. So a file with one theme needs no custom properties.
  */
 export const networkRules: StyleRules = {
   text: `font-family: ${fonts.sans}; white-space: pre; fill: var(--ink)`,

@@ -55,7 +55,7 @@ export function cutTo(text: string, width: number, face: Face): string {
  */
 export function textAt(text: string, { x, y }: Point, face: Face, kind = ''): SvgElement {
   const kinds = [kind, face.bold === true ? 'b' : '', face.isMono === true ? 'm' : ''];
-  // Stretching would show in a single letter or number.
+  // Don't stretch very short texts to their computed width, because the distortion would show.
   const isFixed = text.length > 3 && face.isMono !== true;
   const attributes = {
     x,
@@ -131,7 +131,8 @@ export function badgePiece(whole: string, hue: Hue, widthMax: number): Piece {
 /**
  * A label on a solid background, in at most three lines.
  *
- * @param kind - `frozen`, `kept` and `harm` have colors; others are ink.
+ * @param kind - The CSS class. `frozen`, `kept` and `harm` have their own colors; others use the
+ *   text color.
  */
 export function tagPiece(whole: string, widthMax: number, kind = '', icon?: IconName): Piece {
   const indent = icon === undefined ? 10 : 28;
@@ -268,7 +269,7 @@ export function tagPieces(text: string, kind = '', icon?: IconName): readonly Pi
 
 /**
  * The places above, below and beside a box, and then at its corners. Those towards the middle of
- * the plate come first.
+ * the picture come first.
  */
 export function placesBeside(
   box: Box,

@@ -17,7 +17,7 @@ export interface PlayedStep {
   readonly details: readonly string[];
   /** The column in which the step is listed; undefined for one that concerns all columns. */
   readonly lane?: string | undefined;
-  /** Whether it does harm. Playing stops there. */
+  /** Whether something goes wrong in this step, such as a violation. Playback stops there. */
   readonly isHarm?: boolean;
 }
 
@@ -59,7 +59,10 @@ export interface PlayerPage {
   readonly steps: readonly PlayedStep[];
   /** How to repeat the run, as a command or an option. */
   readonly repeat: string | undefined;
-  /** For a story, which starts by itself and whose outcome is its last headline. */
+  /**
+   * Present if the page tells a lesson's story. It then plays by itself, and shows the outcome as
+   * its last headline.
+   */
   readonly course?: {
     readonly title: string;
     /** The place of the story in the course, from 1, and the length of the course. */

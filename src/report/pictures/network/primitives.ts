@@ -43,7 +43,7 @@ export interface Slot {
 export interface ShownThing extends DrawnThing {
   /** Whether it is part of a violation. */
   readonly isMarked: boolean;
-  /** The running timers of a role without looks, such as `retry: 3 ticks`. */
+  /** The running timers, such as `retry: 3 ticks`. Only for a role without declared `looks`. */
   readonly timers: string;
 }
 
@@ -65,7 +65,10 @@ interface Body {
 
 const origin = { x: 0, y: 0 };
 
-/** Draws a process or a resource with its six primitives, and with its faults. */
+/**
+ * Draws a process or a resource: its shape, fill, badge, bar, cells and values, and the signs of a
+ * crash or pause.
+ */
 export function figureOf(thing: ShownThing, slot: Slot): Figure {
   const { shape, isUp, isFilled, isFrozen, isMarked, harm } = thing;
   const body = (thing.leader === undefined ? (shape === 'disc' ? discBody : boxBody) : groupBody)(
@@ -96,8 +99,8 @@ export function figureOf(thing: ShownThing, slot: Slot): Figure {
     content: [
       element('g', { class: kinds.join(' ') }, [
         element('title', {}, [shownThingSays(thing)]),
-        // This group is always there, so that the shape stays the same element while its fill
-        // changes.
+        // Emit this group even when it is empty, so that the shape keeps its DOM element and its
+        // fill animates.
         element('g', {}, isFrozen ? [frostElement(outer)] : []),
         ...body.content,
         ...(isMarked ? [markElement(body.box, shape === 'disc')] : []),
@@ -155,8 +158,8 @@ function notesOf(thing: ShownThing, slot: Slot) {
 }
 
 /**
- * Whether the bar goes inside the shape. It does for an uncolored drum, which leaves the space
- * below for lines.
+ * Whether the bar goes inside the shape. It does for an uncolored `drum` (a cylinder), so that the
+ * space below stays free for lines.
  */
 function hasBarInside({ shape, hue, isFilled, bar }: DrawnThing): boolean {
   return bar !== undefined && shape === 'drum' && hue === 0 && !isFilled;
@@ -304,21 +307,24 @@ const boxes = {
 };
 
 /**
- * Whether a drum can omit the name of its state, because it shows a value and a bar with the time
- * left.
+ * Whether a `drum` shape (a cylinder) can omit the name of its state, because it shows a value and
+ * a bar with the time left.
  */
 function isStateImplied({ shape, isUp, bar, values }: DrawnThing): boolean {
   return shape === 'drum' && isUp && bar !== undefined && values.length > 0;
 }
 
-/** What is inside a shape below its values: the badge of a sheet, or the bar of a drum. */
+/**
+ * The pieces inside a shape below its values: the badge of a `sheet` shape, or the bar of a `drum`
+ * shape.
+ */
 function insetsOf(thing: DrawnThing, width: number): readonly Piece[] {
   const { shape, badge, bar } = thing;
   if (shape === 'sheet' && badge !== undefined) return [badgePiece(badge.text, badge.hue, width)];
   return bar !== undefined && hasBarInside(thing) ? [barPiece(bar, width)] : [];
 }
 
-/** A tile, a drum or a sheet, with its name, its state and its values inside. */
+/** Draws the shape `tile`, `drum` or `sheet`, with the name, state and values inside. */
 function boxBody(thing: DrawnThing, { widthMax: slotWidth, isCompact, size }: Slot): Body {
   const shape = thing.shape === 'disc' ? 'tile' : thing.shape;
   const least = boxes[shape];
@@ -373,8 +379,8 @@ function boxBody(thing: DrawnThing, { widthMax: slotWidth, isCompact, size }: Sl
 }
 
 /**
- * A group of replicas around its log. Three discs stand for any number of them. The group outlives
- * its leader, so a crash only strikes that disc.
+ * Draws a process that stands for a group of replicas, as three discs around their log. A crash
+ * marks only the leader's disc, because the group survives it.
  */
 function groupBody(thing: DrawnThing, { widthMax, size }: Slot): Body {
   const { hue, isUp, leader = 0, cells } = thing;

@@ -26,7 +26,7 @@ export interface Drawing {
   readonly things: readonly DrawnThing[];
   readonly links: readonly DrawnLink[];
   readonly loops: readonly DrawnLoop[];
-  /** What is wrong with the declared looks, in sentences for their author. */
+  /** What is wrong with the protocol's `looks` declaration, in sentences for its author. */
   readonly problems: readonly string[];
 }
 
@@ -44,7 +44,10 @@ export interface DrawnThing {
   readonly isFrozen: boolean;
   readonly hue: Hue;
   readonly shape: LookShape;
-  /** The number of its leader if it stands for a group of replicas: from 1 on, or 0 for none. */
+  /**
+   * For a process that stands for a group of replicas: the number of the leading replica, from 1,
+   * or 0 if there is no leader.
+   */
   readonly leader: number | undefined;
   /** Whether the shape is solid. It then has an icon. */
   readonly isFilled: boolean;
@@ -122,7 +125,7 @@ export interface DrawnLoop {
   readonly isDotted: boolean;
 }
 
-/** The valid looks of all processes after a step. */
+/** How each process is to be drawn after a step, from the valid parts of the protocol's `looks`. */
 interface Cast {
   readonly step: Step;
   readonly looks: ReadonlyMap<string, ProcessLook>;
@@ -131,7 +134,8 @@ interface Cast {
 /**
  * What to draw after a step.
  *
- * @param declared - By default, the looks of the protocol. A lesson adds its own.
+ * @param declared - How each process is drawn. By default, as the protocol's `looks` declare. A
+ *   lesson adds its own.
  */
 export function drawingOf(step: Step, declared: StateLooks = step.looks): Drawing {
   const { processes } = step.state;
@@ -183,7 +187,7 @@ export function drawingOf(step: Step, declared: StateLooks = step.looks): Drawin
   return { things, links, loops, problems: problems.map((one) => one.replace(/\s+/g, ' ')) };
 }
 
-/** Whether a look sets a process apart from all others. */
+/** Whether a process is drawn filled, which sets it apart, as a leader is. */
 export function isSetApart(look: ProcessLook): boolean {
   return fillOf(look) !== undefined;
 }
@@ -334,7 +338,7 @@ export interface DrawnMessage {
   readonly phrase: string | undefined;
 }
 
-/** The fields of messages that say to which processes they belong, as in "the leader of term 2". */
+/** The message fields that hold a term or a similar number, which decides the message's color. */
 const numberFields = ['term', 'ballot', 'epoch', 'fence'];
 
 /**
@@ -433,8 +437,8 @@ export function thingSays(thing: DrawnThing): string {
 }
 
 /**
- * The names that a sentence shows in color: those of processes whose hue stands for themselves, not
- * for a term.
+ * The colors in which sentences show the names of processes. A process is left out if its color
+ * stands for something else, such as an election term.
  */
 export function huesOfNames(step: Step, looks: StateLooks): NameHues {
   const owners = drawingOf(step, looks).things.filter(

@@ -113,8 +113,8 @@ function endsOf(grid: Grid, sent: SentMessage): readonly End[] {
 }
 
 /**
- * The end of the short line for a message that stays in flight for long, above the chips of its
- * step.
+ * The end point of the short stub that stands for a message that stays in flight for long. It is
+ * above the boxes with its step's changes.
  */
 function stubEnd({ plan, lanes }: Grid, { lifetime: { message }, start }: SentMessage): End {
   const lane = lanes.get(message.to) as number;
@@ -187,7 +187,10 @@ function openEnd(grid: Grid, sent: SentMessage, end: Pick<End, 'y' | 'end' | 'en
   return { x, ...end, label };
 }
 
-/** An illustration leaves out the fields of a message for which the protocol has a sentence. */
+/**
+ * The message as its label shows it. An illustration, the simplified diagram, omits the fields if
+ * the protocol has a sentence for the message.
+ */
 function shownMessage({ isIllustration, trace }: DiagramPlan, message: MessageLifetime['message']) {
   const { type, from, to } = message;
   const delivery = { kind: 'deliver', process: to, from, message: { ...message } } as const;
@@ -234,7 +237,7 @@ export interface DiagramPlan {
   readonly trace: Trace;
   readonly steps: readonly TakenStep[];
   readonly property: TraceProperty | undefined;
-  /** The label and chips of each step. */
+  /** The measured label of each step, and its chips: the small boxes that show its changes. */
   readonly shapes: readonly StepShapes[];
   readonly lifetimes: readonly MessageLifetime[];
   /** The distance between lanes. */
@@ -244,7 +247,9 @@ export interface DiagramPlan {
   /** Further lines for the heading. */
   readonly notes?: readonly string[];
   readonly mistake?: Mistake | undefined;
-  /** See `PagesOptions`. */
+  /**
+   * Whether to draw the simplified diagram for readers who don't know the code. See `PagesOptions`.
+   */
   readonly isIllustration?: boolean;
   /** The messages that each step loses as a side effect, by step number. */
   readonly vanished: ReadonlyMap<number, readonly number[]>;
@@ -274,7 +279,7 @@ export function planDiagram(known: Omit<DiagramPlan, 'vanished' | 'atEnd' | 'old
   };
 }
 
-/** The distance from the middle of a row to its first chip. */
+/** The distance from the middle of a row to the first box that shows a change. */
 export const markDepth = 10;
 /** The height of a row for an undelivered message. */
 const lostRowHeight = 17;
@@ -291,7 +296,10 @@ function cutOffBy({ steps }: DiagramPlan, { lostIn = 0 }: MessageLifetime): Part
   return step !== undefined && step.cutOff.length > 0 ? step.partition : undefined;
 }
 
-/** The height of the messages that a step sends into a partition. They are above its chips. */
+/**
+ * The height that a step needs for the messages that it sends into a partition. They are drawn
+ * above its changes.
+ */
 export function cutOffHeight(plan: DiagramPlan, step: number): number {
   const isOfProcess = 'process' in (plan.steps[step - 1] as TakenStep).taken.action;
   return isOfProcess ? vanishedIn(plan, step).length * lostRowHeight : 0;

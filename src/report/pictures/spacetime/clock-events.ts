@@ -4,8 +4,8 @@ import type { Step } from '../../../traces/simulation/step.ts';
 import { causality } from '../causality.ts';
 
 /**
- * A run as events on one lane for each process, with the clocks that a lesson or the looks write at
- * them.
+ * A run as events on one lane for each process, with the logical clock of each event as a lesson or
+ * the protocol declares it.
  */
 export interface ClockRun {
   /** The names of the processes. */
@@ -14,7 +14,7 @@ export interface ClockRun {
   readonly messages: readonly ClockMessage[];
   /** The event that the others are compared with. Undefined if there is no event yet. */
   readonly picked: ClockEvent | undefined;
-  /** Whether the picture shows how the other events relate to it. */
+  /** Whether the picture shades the causal past and future of the picked event. */
   readonly isShaded: boolean;
   /** A second event that the reader has chosen. */
   readonly compared?: ClockEvent | undefined;
@@ -118,7 +118,7 @@ export function exampleOf(
     .sort((one, other) => distance(one) - distance(other))[0];
 }
 
-/** What the numbers of a clock say in comparison with those of the picked one. */
+/** Compares an event's clock with that of the picked event, in words. */
 export function comparisonText(clock: readonly number[], picked: readonly number[]): string {
   const isSmaller = clock.some((number, index) => number < (picked[index] ?? 0));
   const isGreater = clock.some((number, index) => number > (picked[index] ?? 0));

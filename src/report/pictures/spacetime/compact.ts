@@ -155,7 +155,7 @@ interface DrawnState {
   readonly things: ReturnType<typeof drawingOf>['things'];
 }
 
-/** A lane changes its look where its process crashes, freezes or changes its hue. */
+/** Draws a lane, whose style changes where its process crashes, pauses or changes its color. */
 function laneElements(
   { lanes, rows, height }: CompactDiagram,
   id: string,

@@ -20,7 +20,7 @@ export interface Chip extends Box {
   readonly entry?: { readonly note: string; readonly hue: number; readonly isSettled: boolean };
 }
 
-/** A sentence below that of a step: what the step should have done, or the damage that it does. */
+/** A note below a step's sentence: what the step should have done, or the damage that it does. */
 export interface Remark {
   readonly kind: 'mistake' | 'harm';
   readonly label: Label;
@@ -72,7 +72,10 @@ export interface Happening extends Point {
   readonly mark: Mark;
   readonly label: Label;
   readonly chips: readonly Chip[];
-  /** The notes on a mistake or on harm, below the step's sentence. Only illustrations have them. */
+  /**
+   * The notes below the step's sentence, on a mutation's mistake or on the damage done. Only
+   * illustrations have them.
+   */
   readonly remarks?: readonly Remark[];
   /** A description of the step in one line, for a tooltip. */
   readonly says: string;

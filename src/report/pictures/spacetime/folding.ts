@@ -8,15 +8,18 @@ import { captionRow } from './arrows.ts';
 import type { StepShapes } from './lanes.ts';
 
 /**
- * The steps that can be folded, by their most important chip: none, a badge or votes, a new state,
- * or a field of a context.
+ * The kinds of steps that can be folded, least important first. A step changes nothing visible
+ * (`none`), a badge or votes (`look`), a state, or a field of a context.
  */
 export const minorWeights = ['none', 'look', 'state', 'context'] as const;
 
 /** How much a step shows. A `major` step is never folded. */
 export type Weight = (typeof minorWeights)[number] | 'major';
 
-/** With the heading and the foot, a picture that is 880 px wide then fits a page of A4. */
+/**
+ * The maximum total height of the rows. With the heading and the legend, a picture that is 880 px
+ * wide then fits a page of A4.
+ */
 const rowsHeightMax = 940;
 
 /** The usual height of the row of a fold. */
@@ -57,7 +60,10 @@ export function foldToPage(
   }
 }
 
-/** `folded: timeout, 3 × requestVote, vote; server1 is then candidate`. */
+/**
+ * Summarizes steps as one row, such as
+ * `folded: timeout, 3 × requestVote, vote; server1 is then candidate`.
+ */
 function foldOf(steps: readonly TakenStep[]): Fold {
   const { before, depth: from, model } = steps[0]!;
   const last = steps.at(-1)!;

@@ -57,9 +57,9 @@ export const captionLimits = { widthMax: 320, linesMax: 10 };
 const lanesWidth = 540;
 
 /**
- * Words a trace for readers who don't know the code. Each step has a sentence beside the lanes, and
- * the lanes have the names and data that the protocol's `looks` show. Timers are left out, and
- * minor steps are folded.
+ * Makes the texts of a diagram for readers who don't know the code. Each step has a sentence beside
+ * the lanes, and the lanes have the names and data that the protocol's `looks` show. Timers are
+ * left out, and minor steps are folded.
  */
 export function illustratedTexts(
   trace: Trace,
@@ -157,8 +157,7 @@ function illustrateStep(
   const outcomes = outcomesOf(step);
   const says = withNames(onOneLine([sentence, ...outcomes].join('. ')), step.looks);
   const effects = chipsOf(describeStep(step, { detail: 'chips', reasons }).effects).filter(
-    // The monitor's new state is left out if an outcome or a remark on the harm already explains
-    // it.
+    // Omit the monitor's new state if another remark on this step already explains it.
     ({ kind }) =>
       kind !== 'monitor' ||
       (outcomes.length === 0 && !remarks.some((remark) => remark.kind === 'harm')),
@@ -202,7 +201,7 @@ function sentenceOf({ model, taken }: TakenStep): string {
 }
 
 /**
- * Sentences for the outcomes of a step that the looks show: a refused message, a majority, and a
+ * Sentences for the outcomes of a step that its picture shows: a refused message, a majority, and a
  * missed deadline.
  */
 function outcomesOf(step: TakenStep): readonly string[] {
@@ -230,7 +229,10 @@ function outcomesOf(step: TakenStep): readonly string[] {
   ];
 }
 
-/** Whether a step changes the values or the fill of a look, such as a decision or a crown. */
+/**
+ * Whether a step changes a value or a fill in the drawing of any process, such as a decision or a
+ * leader's crown.
+ */
 function hasNewData({ looks, before }: TakenStep): boolean {
   const [earlier, later] = [before.looks, looks].map(({ processes, resource }) =>
     JSON.stringify([resource?.value, Object.values(processes).map((one) => [one.value, one.fill])]),
@@ -239,8 +241,8 @@ function hasNewData({ looks, before }: TakenStep): boolean {
 }
 
 /**
- * The chips for the new state and data of a process. The values that explain the verdict are
- * included, unless the process's look shows them.
+ * The chips, small boxes on a lane, for the new state and data of a process. They include the
+ * values that explain the verdict, unless the protocol's `looks` already show them.
  */
 function processChips(step: TakenStep, id: string, effects: readonly ChipText[]) {
   const { kind: actionKind } = step.taken.action;
@@ -276,8 +278,8 @@ function processChips(step: TakenStep, id: string, effects: readonly ChipText[])
 }
 
 /**
- * The data in the look of a process, without its log, which is drawn, and without a count that is
- * still 0.
+ * The data that the protocol's `looks` show for a process, as texts. It omits the log, which is
+ * drawn separately, and counts that are still 0.
  */
 function dataTexts({ looks }: Step, id: string): readonly string[] {
   const { badge, value, cells = [], group } = withPrimitives(looks.processes[id] ?? {});

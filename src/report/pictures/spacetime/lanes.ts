@@ -27,7 +27,10 @@ import { describeStep, isReason, timersText, type StepEffectText } from '../../s
 import { hasFineTicks } from '../../../engine/system/time/tick-length.ts';
 import { readableLabel } from '../../step-words.ts';
 
-/** The height of a chip, and the distance to the next one. */
+/**
+ * The height of a chip, which is a small box with a change on a lane, and the distance to the next
+ * one.
+ */
 export const chipSizes = { height: 18, pitch: 20, padding: 6 };
 /** The free space between chips or names of neighboring lanes. */
 const beside = 16;
@@ -224,7 +227,8 @@ function withWidth(texts: Omit<StepTexts, 'width'>): StepTexts {
 }
 
 /**
- * The effects with the highest ranks, and the number of the others. A timer has a chip of its own.
+ * The chips for the most important effects of a step, and one that counts the others. A timer has a
+ * chip of its own.
  */
 export function chipsOf(effects: readonly StepEffectText[]): readonly ChipText[] {
   const chipOf = ({ kind, text }: StepEffectText) => ({ kind: kind as Chip['kind'], full: text });

@@ -121,8 +121,8 @@ function contentOf(diagram: Spacetime): readonly SvgElement[] {
 }
 
 /**
- * Draws the sign of a mutation's mistake, so that color isn't its only mark. The terminal has such
- * a sign too.
+ * Draws the symbol for the step in which a mutation first departs from the correct protocol, so
+ * that color isn't the only cue.
  */
 function mistakeSign(x: number, y: number): SvgElement {
   return textElement('!', { x, y: y + 5, kind: 'mistake', anchor: 'middle', size: 15, bold: true });

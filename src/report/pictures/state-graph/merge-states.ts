@@ -160,7 +160,7 @@ export interface GraphPictureNode extends Box {
   readonly isHere: boolean;
 }
 
-/** A kind of states, with its own color and letter. */
+/** A category of states, which the graph shows with its own color and letter. */
 export interface StateKind {
   readonly says: string;
   readonly letter: string;
@@ -250,7 +250,7 @@ export function longestPath(graph: StateGraph, trace: Trace): GraphPath {
 /** Finds the paths that match the longest possible prefix of a trace. */
 function furthest(graph: StateGraph, trace: Trace): readonly (readonly number[])[] {
   const { starts, edgesFrom } = indexOf(graph);
-  // Records do not include fault budgets, so several states can have the same record.
+  // A state's record omits the faults used so far, so it can match several states of the graph.
   let reached: ReadonlyMap<number, readonly number[]> = new Map(
     (starts.get(stateKey(trace.start)) ?? []).map((id) => [id, [id]]),
   );

@@ -130,7 +130,7 @@ export function graphPicture(graph: StateGraph, options: GraphPictureOptions = {
   };
 }
 
-/** A loop at the last state, for a behavior in which nothing happens after some step. */
+/** The self-loop at the last state of an infinite run in which nothing more happens. */
 function stillEnd(
   { nodeOf }: UnplacedGraph,
   { states, cycleStart }: GraphPath,
