@@ -135,7 +135,8 @@ export class FaultlineError extends Error {
 
 /**
  * Adds the label of a step to an error about a message of that step. Any other error is returned as
- * it is. ¶
+ * it is.
+ *
  * @param codes - The codes of the errors that get the label. Default: `FL108` and `FL201`.
  */
 export function inStep(
@@ -184,9 +185,10 @@ export type Keys<Declared> = Readonly<
 /**
  * Rejects a declaration that has an unknown key. Types are not checked when a spec is loaded or a
  * test runs, so a fault with a misspelled name would be ignored, and the check would wrongly pass.
- * ¶
+ *
  * @param where - What has the keys, as the subject of a sentence.
- * @throws FaultlineError `FL108`. @internal
+ * @throws FaultlineError `FL108`.
+ * @internal
  */
 export function requireKeys(where: string, declared: object, known: object): void {
   const stranger = Object.keys(declared).find((key) => !Object.hasOwn(known, key));
@@ -201,11 +203,13 @@ export function requireKeys(where: string, declared: object, known: object): voi
 
 /**
  * Rejects a declared value of the wrong type. Like {@link requireKeys}, it is needed because types
- * are not checked when a spec is loaded. ¶
+ * are not checked when a spec is loaded.
+ *
  * @param where - What was declared, as the subject of a sentence.
  * @param isRight - By default, whether it is a record.
  * @param example - What to write instead.
- * @throws FaultlineError `FL108`. @internal
+ * @throws FaultlineError `FL108`.
+ * @internal
  */
 export function requireKind(
   where: string,

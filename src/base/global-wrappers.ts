@@ -45,7 +45,7 @@ const standInKey = Symbol.for('faultline.dateStandIn');
  * Some code recognizes a date by `value.constructor === Date`, or by a table whose key is `Date`.
  * So the wrapper that replaces `Date` also becomes the `constructor` of all dates, and nested calls
  * share one wrapper. `constructor` can't be a getter, because Node would then print dates as `{}`.
- * ¶
+ *
  * @param original - The `Date` to wrap. The default skips a fake that shares the prototype of real
  *   dates.
  */

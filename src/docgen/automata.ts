@@ -22,7 +22,8 @@ const statesMax = 200_000;
 
 /**
  * Draws the automaton of each role from the steps that the checks have explored. Undefined if there
- * are none. ¶
+ * are none.
+ *
  * @param options - The options of `draw` with which a README has chosen the model.
  */
 export async function automataFigures(

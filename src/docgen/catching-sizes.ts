@@ -17,7 +17,8 @@ export type CatchingSizes = Readonly<Record<string, string | null>>;
  * The mutation's own parameters are ignored, so that the model matches the size that was verified.
  * A mutation of a chart or its durable data also uses the size's network, faults and time. A
  * mutation that changes only the network, faults or time keeps those changes, because they are its
- * bug. ¶
+ * bug.
+ *
  * @param size - Undefined for the default parameters.
  * @returns Undefined if the size doesn't ask for the property, or lacks a part that the mutation
  *   changes.

@@ -62,7 +62,8 @@ export interface DocumentOptions extends Omit<StudyOptions, 'known' | 'recorded'
   readonly writes: boolean;
   /**
    * Wraps each access to the output folder, so that the command's guard against file access allows
-   * it. @internal
+   * it.
+   * @internal
    */
   readonly onDisk?: <Result>(access: () => Result) => Result;
   /**

@@ -27,7 +27,8 @@ export function withEarlierMarks(text: string): string {
 
 /**
  * Whether a file has the form in which an earlier version wrote it, without any text that a user
- * may have added. ¶
+ * may have added.
+ *
  * @param path - In the output folder.
  * @param texts - `next` is the file's new content, if any. `index` is the existing index page,
  *   which repeats the descriptions of machines.

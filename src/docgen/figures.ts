@@ -177,7 +177,8 @@ export async function chartFigure(
 
 /**
  * Draws a machine without its child machines. Returns Markdown that shows the chart and the
- * pictures of its collapsed states. ¶
+ * pictures of its collapsed states.
+ *
  * @param names - The name of the first picture, and the set of names in use, to which new names are
  *   added.
  */

@@ -176,7 +176,8 @@ const workMax = 10_000_000;
 /**
  * Checks a model with the plain breadth-first search, whose step counts the page shows. If that
  * search doesn't finish, checks again with all searches. Neither result gets explanations, because
- * a page shows only some results. ¶
+ * a page shows only some results.
+ *
  * @returns The plain search as `run`, and `further` only if the second check finishes or finds a
  *   first bug.
  */

@@ -68,7 +68,7 @@ export function pictureWithLinks({ shown, others }: ChartFigure): string {
 
 /**
  * The sections about a chart's collapsed states and child machines, which have their own pictures.
- * ¶
+ *
  * @param level - The beginning of their headings, such as `###`.
  */
 export function otherCharts({ others }: ChartFigure, level: string): Part {

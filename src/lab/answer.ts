@@ -79,16 +79,18 @@ const plain = { search: 'breadth-first', symmetry: false, depthMax: undefined } 
  * Checks whether a protocol can go wrong. The searches start in the initial state, and run in this
  * order:
  *
- * 1. The model with the failures that the reader has allowed. 2. If that model has no violation:
- *    one further pause, crash or partition, each alone. Pauses and partitions are assumed to end.
- *    These searches go on until one violates the main property. 3. If that model has too many
- *    states: each allowed failure once and alone. Then several searches take turns. 4. If there is
- *    still no answer: all runs up to a bound, which rises as far as it can.
+ * 1. The model with the failures that the reader has allowed.
+ * 2. If that model has no violation: one further pause, crash or partition, each alone. Pauses and
+ *    partitions are assumed to end. These searches go on until one violates the main property.
+ * 3. If that model has too many states: each allowed failure once and alone. Then several searches
+ *    take turns.
+ * 4. If there is still no answer: all runs up to a bound, which rises as far as it can.
  *
  * The answer is "No" only if the searches are complete, and none has chosen its own bound. A finite
  * counterexample is reported before an infinite one, and an unexpected violation before an expected
  * one. The reported run is a shortest one, except that an endless run begins with a prepared
- * situation if it can. ¶
+ * situation if it can.
+ *
  * @param onProgress - Called regularly with the model that is being checked.
  */
 export async function findAnswer(

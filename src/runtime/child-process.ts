@@ -20,7 +20,8 @@ export type ToChild =
 
 /**
  * Runs one process of a protocol inside a child process of `runProtocol`. Messages go to the
- * parent, which delivers them. ¶
+ * parent, which delivers them.
+ *
  * @returns Never resolves, because the parent kills the child.
  */
 export async function runChildProcess(

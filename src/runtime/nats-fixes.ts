@@ -28,7 +28,8 @@ const fixes: readonly (readonly [cause: RegExp, fix: string])[] = [
 
 /**
  * The advice for a NATS error about permissions, account limits or credentials. Undefined for other
- * errors. ¶
+ * errors.
+ *
  * @param subjects - What the client needs to be allowed, such as `raft.>`.
  */
 export function natsFix({ message }: Error, ...subjects: readonly string[]): string | undefined {

@@ -180,7 +180,8 @@ export class ReliableDelivery {
 
   /**
    * Moves a message that the transport can't carry to the end of its queue, so that it doesn't
-   * block the others. ¶
+   * block the others.
+   *
    * @returns Whether the message was moved. Only the first of several stored messages can be moved.
    */
   postpone({ to, delivery }: TransportFrame): boolean {
@@ -208,7 +209,8 @@ export class ReliableDelivery {
 
   /**
    * Records an incoming message. Even a duplicate will be acknowledged, because the first
-   * acknowledgment may have been lost. ¶
+   * acknowledgment may have been lost.
+   *
    * @returns Whether the message is the next in order. If not, it is a duplicate, or an earlier one
    *   is missing.
    */

@@ -311,7 +311,8 @@ class Running implements RunningProcess {
 
   /**
    * Queues a step that sends the chart one of the stimuli that are possible at that point, if there
-   * are any. ¶
+   * are any.
+   *
    * @param fraction - The position of the stimulus in their list: at least 0, and less than 1.
    */
   sendChoice(fraction: number): Promise<void> {

@@ -56,7 +56,8 @@ export class StepLog {
   }
 
   /**
-   * Reads all stored records, and restores the unacknowledged messages into `delivery`. ¶
+   * Reads all stored records, and restores the unacknowledged messages into `delivery`.
+   *
    * @throws FaultlineError `FL702` if the log is that of another process or protocol.
    */
   async open(delivery: ReliableDelivery): Promise<Recovery> {

@@ -38,7 +38,8 @@ export interface Transport {
    */
   readonly frameBytesMax?: number;
   /**
-   * Starts to receive. ¶
+   * Starts to receive.
+   *
    * @param process - The process that receives.
    * @param receive - Takes each frame. It never throws.
    * @param fail - Ends the process with an error, if the transport can't go on.

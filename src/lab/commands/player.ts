@@ -109,7 +109,8 @@ export function play(): void {
 }
 
 /**
- * Animates steps of the current branch. The reader stops playback by choosing a step. ¶
+ * Animates steps of the current branch. The reader stops playback by choosing a step.
+ *
  * @param from - The number of the state to start in.
  * @param to - The number of the last step. By default, playback goes on to the next violation, and
  *   repeats a cycle.
@@ -127,7 +128,8 @@ export function playSteps(from: number, to = Infinity): void {
 }
 
 /**
- * Repeats a function, starting immediately. Each time, it waits until the step has been played. ¶
+ * Repeats a function, starting immediately. Each time, it waits until the step has been played.
+ *
  * @param next - Returns whether to continue.
  * @param waitMs - How long to wait. By default, a little longer than the step's animation, so that
  *   the reader sees the result.

@@ -37,7 +37,8 @@ export type LessonLink = NonNullable<Lesson['next']>;
 /**
  * The lessons to offer after this one, the best first. The best is the next one on the learning
  * path. For a lesson off that path, it is the lesson with the next number or, after a story or a
- * task, the lesson that it names or the first one about the same protocol. ¶
+ * task, the lesson that it names or the first one about the same protocol.
+ *
  * @param spec - The name of the protocol of the lesson.
  * @param listed - All lessons, in the order of their numbers.
  * @param done - The ids of the completed lessons.
@@ -182,7 +183,8 @@ export function indicesAmong(
 
 /**
  * Whether an action belongs in a lesson's shortened list of actions. A network that keeps messages
- * can deliver each of them forever, mostly without effect. ¶
+ * can deliver each of them forever, mostly without effect.
+ *
  * @param left - The {@link leftoverMessages} of the stage.
  */
 export function isWorthListing(

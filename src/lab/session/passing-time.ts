@@ -87,7 +87,8 @@ export class PassingTime {
 
   /**
    * Advances simulated time by one update, called a moment. If no timer is running, it skips to the
-   * next action. ¶
+   * next action.
+   *
    * @returns The index of the enabled action that happens; undefined if nothing changes in this
    *   moment.
    */

@@ -32,7 +32,8 @@ function deliveredBy(action: Action | undefined): string | undefined {
 /**
  * The indices of the messages that no longer matter, in a network that keeps delivered messages:
  * those that their receiver ignores, unless they are new. A message that a failure blocks is judged
- * by the last state in which it could arrive. ¶
+ * by the last state in which it could arrive.
+ *
  * @param isIdleShown - Whether a message that changes nothing, but was never delivered, is still of
  *   interest.
  */
@@ -65,7 +66,8 @@ function canArrive(step: Step, message: Envelope): boolean {
 }
 
 /**
- * A step, as sentences for an audience. Empty for an initial state. ¶
+ * A step, as sentences for an audience. Empty for an initial state.
+ *
  * @param beat - The phase of the step's animation. In the phase `cause`, the caption leaves out the
  *   effects, as the picture does.
  */

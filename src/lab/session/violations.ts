@@ -143,7 +143,8 @@ const typicalStepsMax = 40;
 /**
  * Finds a run that violates a liveness property and begins with one of the spec's prepared
  * scenarios (`situations`), which is more instructive than the shortest run. After the scenario,
- * nothing fails and nothing is repaired, and the other actions take turns. ¶
+ * nothing fails and nothing is repaired, and the other actions take turns.
+ *
  * @param start - A run whose initial state is selected.
  */
 export function typicalStarvation(start: Run, name: string): Run | undefined {

@@ -231,7 +231,8 @@ export function harmHeadline(
 }
 
 /**
- * A sentence on what goes wrong in a violation, with the outage that explains it, if any. ¶
+ * A sentence on what goes wrong in a violation, with the outage that explains it, if any.
+ *
  * @param stuck - A step in the cycle of a run that never ends.
  */
 export function harmClaim(model: Model, name: string, stuck?: Step): string {

@@ -91,7 +91,8 @@ function useRunHeadline(shown: OpenProtocol): RunHeadline {
 
 /**
  * The panel that says whether any run can go wrong, and what was checked. If the run on the page
- * goes wrong, only the headline says how. ¶
+ * goes wrong, only the headline says how.
+ *
  * @param own - The headline beside it.
  */
 function OtherRuns({ shown, own }: VerdictProps & { readonly own: RunHeadline }) {
@@ -247,7 +248,8 @@ export function headlineSize({ length }: { readonly length: number }): string {
 
 /**
  * The answer to "Can it go wrong?" if the reader's own run violates a property, which needs no
- * search. ¶
+ * search.
+ *
  * @param harmful - The step that the page's headline names. A run can have several violations, and
  *   the answer must refer to the same one as the headline.
  */

@@ -37,7 +37,8 @@ const shortest = 24;
 /**
  * Lets the reader partition the network by dragging processes away from the others, or by drawing a
  * line between them. On a touch screen, only processes can be dragged, because other drags scroll.
- * Outside lessons, a partition that the model doesn't allow changes the model. ¶
+ * Outside lessons, a partition that the model doesn't allow changes the model.
+ *
  * @returns undefined if there can be no partition.
  */
 export function usePartitionDrag(shown: OpenProtocol, picture: InFlightPicture) {
