@@ -24,7 +24,7 @@ export interface WorkSource {
   readonly name: string;
 }
 
-/** The budget of one source. */
+/** The maximum number of times that a process may take one stimulus or timer. */
 export interface SourceBudget extends WorkSource {
   readonly max: number;
 }
@@ -43,19 +43,19 @@ export function budgetsFrom(list: readonly SourceBudget[]): Budgets {
   return Object.fromEntries(list.map(({ role }) => [role, ofRole(role)]));
 }
 
-/** The budget of a source. Infinity if it has none. */
+/** How often a process may take this stimulus or timer. Infinity if it has no budget. */
 export function budgetFor(budgets: Budgets | undefined, { role, name }: WorkSource): number {
   const own = listBudgets(budgets).find((one) => one.role === role && one.name === name);
   return own?.max ?? Infinity;
 }
 
 /**
- * For the budgets of a model, the stimuli and timers whose budget a step has exceeded. Copies of a
- * model share their `budgets`.
+ * Maps a model's `budgets` object to the stimuli and timers whose budget a step has exceeded.
+ * Copies of a model share that object, and so share the entry.
  */
 const exceeded = new WeakMap<Budgets, Set<string>>();
 
-/** Records that a search has found a step beyond the budget of a source. */
+/** Records that a search has found a step that exceeds the budget of this stimulus or timer. */
 export function noteExceeded(budgets: Budgets, { role, name }: WorkSource): void {
   exceeded.getOrInsertComputed(budgets, () => new Set()).add(JSON.stringify([role, name]));
 }
@@ -68,15 +68,18 @@ export function limitingBudgets({ budgets = {} }: Pick<Model, 'budgets'>): Budge
   return limiting.length === 0 ? undefined : budgetsFrom(limiting);
 }
 
-/** A model without its budgets for work. Traces are replayed, saved and shown in such a model. */
+/**
+ * A model without its `budgets` for stimuli and timers. Traces are replayed, saved and shown in
+ * such a model.
+ */
 export const withoutBudgets = memoize((model: Model): Model => {
   const { budgets, ...unlimited } = model;
   return budgets === undefined ? model : unlimited;
 });
 
 /**
- * The key of the function by which a view tells whether a budget is exceeded. Only the views of a
- * search have it.
+ * The key of a hidden method of `View` that tells whether a budget is exceeded. Only the views that
+ * a search makes have this method.
  */
 export const overBudgetTest = Symbol.for('faultline.overBudgetTest');
 

@@ -110,8 +110,8 @@ export function alterChart<Chart extends AnyStateMachine>(chart: Chart, patch: C
 }
 
 /**
- * Takes the states that a patch has removed out of the main path, which a picture would refuse
- * otherwise.
+ * Takes the states that a patch has removed out of the chart's `mainPath`, a hint for its layout.
+ * Drawing the chart would fail on an unknown state.
  */
 function withPathKept(config: unknown, before: unknown): unknown {
   const { meta } = config as { meta?: { faultline?: { mainPath?: unknown } } };

@@ -22,8 +22,8 @@ export type FaultChoices = {
 };
 
 /**
- * The starting point for an option that changes a fault that the protocol doesn't declare: a fault
- * that never occurs.
+ * The defaults for a fault that an option changes but the protocol doesn't declare. With these
+ * defaults alone, the fault never occurs.
  */
 const absentFaults = {
   crash: { max: 0 },
@@ -49,8 +49,8 @@ export function chosenFaults(declared: Faults, chosen: FaultChoices): Faults {
 }
 
 /**
- * The changes to declared settings that a choice implies, because these settings would contradict
- * it.
+ * The further changes that the chosen faults imply. For example, choosing `amnesia` turns on
+ * `restart`.
  */
 function impliedBy({ crash = {}, partition = {} }: FaultChoices, declared: Faults): FaultChoices {
   return {
@@ -65,7 +65,10 @@ function impliedBy({ crash = {}, partition = {} }: FaultChoices, declared: Fault
   };
 }
 
-/** The faults of a model, without those that its network or its timing includes anyway. */
+/**
+ * The faults of a model, except those that add no behavior, such as reordering in an unordered
+ * network.
+ */
 export interface NeededFaults extends AllowedFaults {
   /** A sentence about each fault that was left out. */
   readonly included: readonly string[];
@@ -86,8 +89,8 @@ interface Setting extends TimedFaults {
    */
   readonly hasConnections: boolean;
   /**
-   * Whether drift comes from an option. Drift that a protocol declares without timed timeouts is
-   * probably a mistake, so it is kept for validation.
+   * Whether the user chose drift with an option. Drift that the protocol itself declares without
+   * timed timeouts is probably a mistake, so it stays in the model for validation to report.
    */
   readonly isDriftChosen: boolean;
 }
@@ -133,13 +136,17 @@ export function withoutIncluded(setting: Setting): NeededFaults {
   return { network, faults, included: [...included].map((kind) => includedTexts[kind]) };
 }
 
-/** Whether the network or the timing has the effects of a fault without a budget for it. */
+/**
+ * Whether the network or the timing already behaves as if this fault could occur at any time. For
+ * example, an unordered network includes reordering.
+ */
 export function isInherent(
   { network: { order, delivery }, time }: TimedFaults,
   kind: FaultKind,
 ): boolean {
   const inherent: Partial<Record<FaultKind, boolean>> = {
-    // An accurate timer can tell a lost message from a late one.
+    // A message that is kept but never delivered looks lost, except to an accurate timer, which can
+    // tell a lost message from a late one.
     drop: delivery === 'keeps' && time.timeouts !== 'accurate',
     duplicate: delivery === 'keeps',
     reorder: order === 'unordered' || order === 'set',

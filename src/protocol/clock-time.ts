@@ -10,8 +10,8 @@ export const startTime = 1_350_000_000_000;
 const dayMs = 86_400_000;
 
 /**
- * The milliseconds from {@link startTime} to a number that is a time of a model. Undefined for
- * other numbers.
+ * The milliseconds from {@link startTime} to a timestamp. Undefined if the number is too far from
+ * the start to be a model's timestamp.
  */
 export function sinceStart(time: number): number | undefined {
   const ms = time - startTime;
@@ -19,8 +19,8 @@ export function sinceStart(time: number): number | undefined {
 }
 
 /**
- * Whether a number of milliseconds looks like what the real clock shows: a date from 2023 to 2036.
- * In seconds, 2^31 is later.
+ * Whether a number of milliseconds looks like a reading of the real clock: a date from 2023
+ * to 2036. The range ends before 2^31 seconds, which code often uses as a constant.
  */
 export function isRealDate(time: number): boolean {
   return time > 1.7e12 && time < 2.1e12;
@@ -53,7 +53,7 @@ export function latestTimeIn(
 
 /** A time in the data of a chart. */
 export interface StoredTime {
-  /** The outermost field that contains it. */
+  /** The outermost field of the data that contains the time. */
   readonly field: string;
   readonly time: number;
 }
@@ -64,7 +64,7 @@ function readingsOf(value: unknown): readonly number[] {
   return value instanceof Date ? [value.getTime()] : [];
 }
 
-/** A time by its distance from the start, in milliseconds: `T+3000`. */
+/** Writes a timestamp as its distance from {@link startTime}, in milliseconds: `T+3000`. */
 export function timeText(time: number): string {
   const ms = time - startTime;
   return `T${ms < 0 ? '' : '+'}${ms}`;
@@ -88,15 +88,16 @@ const timeInText =
   /("?)(?<![\w.])(13\d{11}|13\d{8}(?:\.\d{1,3})?|201[23]-\d\d-\d\dT[\d:.]{8,12}Z)(?!\w|\.\d)\1/g;
 
 /**
- * A text for people, in which each time of a model is written as by {@link timeText}, whatever its
- * format.
+ * Rewrites each of a model's timestamps in a text as `T+3000`, whether it is in milliseconds,
+ * seconds or ISO format.
  */
 export function withTimeTexts(text: string): string {
   if (!text.includes('13') && !text.includes('2012-')) return text;
   return text.replace(timeInText, (whole, _, written: string) => {
     const isMs = /^\d{13}$/.test(written);
     const time = isMs ? Number(written) : Math.round(1000 * Number(written)) || Date.parse(written);
-    // A number of ten digits may be something else, such as 1.25 GiB.
+    // A number of ten digits may be something other than seconds, such as 1.25 GiB in bytes, so it
+    // must be closer to the start to count as a time.
     const isNear = isMs || time - startTime > -31 * dayMs;
     return isNear && time - startTime < 100 * dayMs && time - startTime > -400 * dayMs
       ? timeText(time)
@@ -116,7 +117,7 @@ export function withTimeLabels(text: string): string {
 }
 
 /**
- * Lets `Date.now()` and `new Date()` give a time, for code that runs outside the checker.
+ * Makes `Date.now()` and `new Date()` return a fixed time, for code that runs outside the checker.
  *
  * @returns A function that restores the clock.
  */

@@ -29,7 +29,7 @@ export type ActionClass =
   | {
       /** A stimulus arrives. */
       readonly kind: 'stimulus';
-      /** The process that gets it. */
+      /** The process that receives the stimulus. */
       readonly process?: ProcessId;
       /** The type of the event. */
       readonly event?: string;
@@ -42,11 +42,11 @@ export type ActionClass =
     }
   | {
       /**
-       * A promise or an observable that the process has invoked does something. Each is a class of
-       * its own.
+       * An invoked promise settles, or an invoked observable emits or ends. Fairness applies to
+       * each of them separately.
        */
       readonly kind: 'answer';
-      /** The process that has invoked it. */
+      /** The process that has invoked the promise or observable. */
       readonly process?: ProcessId;
       /** The name of the promise or observable. */
       readonly actor?: string;
@@ -187,7 +187,10 @@ function classOf(of: FairKind | ActionClass, extra?: unknown): ActionClass {
   );
 }
 
-/** Adds the assumption that these repairs eventually occur, unless it is made already. @internal */
+/**
+ * Adds the fairness assumption that these repairs (such as restarts) eventually occur, unless the
+ * list already has it. @internal
+ */
 export function withFairRepairs(
   fairness: readonly Fairness[],
   repairs: readonly RepairKind[],

@@ -82,9 +82,9 @@ export interface CrashFault extends Budget {
    */
   readonly cutsBroadcast?: boolean;
   /**
-   * Whether these processes have no disk, and know of a restart in another way, such as by their
-   * new connection. `amnesia` then adds nothing, and `input.recovered` is defined after it. False
-   * by default.
+   * Whether these processes have no disk, and learn that they have restarted in another way, such
+   * as from their new connection. `amnesia` then has no further effect, and `input.recovered` is
+   * still defined after such a restart. False by default.
    */
   readonly diskless?: boolean;
 }
@@ -180,9 +180,9 @@ export interface Time {
    */
   readonly delayMax?: number;
   /**
-   * For how many ticks time passes in a model that reads the clock. With it, time is part of the
-   * state, and a verdict holds in bounds. By default, a check covers all time if it can, and
-   * otherwise offers a horizon. Needs `timed` timeouts.
+   * The number of ticks to explore in a model that reads the clock. With this limit, the time is
+   * part of the state, and a verdict holds only up to the limit. By default, a check covers all
+   * time if it can, and otherwise suggests a limit. Needs `timed` timeouts.
    */
   readonly horizon?: number;
 }
@@ -217,7 +217,10 @@ type FaultKindEntry = FaultColumns &
         readonly target: 'process';
         /** Whether the affected process receives nothing until the repair. */
         readonly stopsProcess: boolean;
-        /** Whether the fault is a variant of a repair or of a tick, and so can end a deadlock. */
+        /**
+         * Whether the fault is a variant of a repair or of a tick, as amnesia is of a restart. Such
+         * a fault can end a deadlock.
+         */
         readonly mayEndDeadlock: boolean;
       }
     | { readonly target: 'network' }
@@ -250,8 +253,8 @@ interface FaultColumns {
   /** The names of one occurrence and of several. */
   readonly noun: readonly [one: string, many: string];
   /**
-   * How to cause the fault, and why that may be impossible at the moment. Faults without this have
-   * no steps of their own.
+   * The lab's title for causing the fault, and why that may be impossible at the moment. Missing
+   * for a fault that is no step of its own.
    */
   readonly cause?: { readonly title: string; readonly whyNot: string };
 }
@@ -419,7 +422,10 @@ export function faultKindsOn<Target extends FaultTarget>(
   );
 }
 
-/** Whether a kind of action is a fault of a message. Those have the names of their faults. */
+/**
+ * Whether a kind of action drops, duplicates or reorders a message. These actions are named like
+ * their faults.
+ */
 export function isMessageFault(kind: string): kind is FaultKindOn<'message'> {
   return Object.hasOwn(faultKinds, kind) && faultKinds[kind as FaultKind].target === 'message';
 }
@@ -453,7 +459,10 @@ export function canFail(
   return budget !== undefined && limitOf(budget) > 0 && isInScope(budget, process);
 }
 
-/** The longest horizon that a model can declare, in ticks. Walks can afford it as a default. */
+/**
+ * The highest `time.horizon` that a model can declare, in ticks. Random walks are cheap enough to
+ * use it as their default.
+ */
 export const horizonMax = 10_000;
 
 /** The maximum of a budget as a number: 0 without a budget, Infinity for `unbounded`. */
@@ -462,7 +471,7 @@ export function limitOf(budget: Budget | undefined): number {
   return budget.max === 'unbounded' ? Infinity : budget.max;
 }
 
-/** The faults without those that have the maximum 0, and so only declare a scope. */
+/** Removes the faults with `max: 0`, which only declare the processes that they would affect. */
 export function withoutUnused(faults: Faults): Faults {
   return Object.fromEntries(
     Object.entries(faults).filter(([, fault]) => (fault as Partial<Budget> | undefined)?.max !== 0),

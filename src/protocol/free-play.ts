@@ -5,20 +5,24 @@
 import type { ParameterRecord, ParameterValues } from './parameters.ts';
 import type { SituationSteps, View } from './view.ts';
 
-/** How a run in the lab may go beyond its model. No verdict depends on it. */
+/**
+ * How an interactive run in the lab may exceed the limits of the checked model. No verdict depends
+ * on this.
+ */
 export interface FreePlay<Values = ParameterValues, SeenView = View> {
   /**
-   * The integer parameters that only keep a check small, such as a number of attempts. The lab
-   * raises one when a move needs it, also above its `max`.
+   * The names of the integer parameters that exist only to keep a check small, such as a number of
+   * attempts. If the user's next step in the lab needs a higher value, the lab raises the
+   * parameter, even above its `max`.
    */
   readonly bounds?: readonly (keyof Values & string)[];
-  /** The parameter values with which a crashed process can restart, given the present ones. */
+  /** Given the current parameter values, returns the changes that let a crashed process restart. */
   readonly recovery?: (parameters: Values) => Partial<Values>;
   /**
-   * How a counterexample that ends in this state goes on until the damage shows: the steps, and the
-   * parameter values that they need. *Watch* plays them if all are possible, and if they end in a
-   * new `harm` of a look. A check shows the textbook run for these parameter values if that run is
-   * the longer one.
+   * Continues a counterexample from its last state until the damage is visible. Returns the further
+   * steps, and the parameter values that they need. The lab's *Watch* button plays these steps if
+   * all are possible and a process then shows a new `harm`. A check shows the textbook run for
+   * these parameter values if that run is the longer one.
    */
   readonly sequel?: (
     view: SeenView,
@@ -32,14 +36,14 @@ interface Ranged {
 }
 
 /**
- * The highest value to which a link can raise a bound, so that a mistyped link can't build a model
- * with millions of ballots. A link has room for fewer steps than this.
+ * The highest value to which a link can raise a parameter in `bounds`, so that a mistyped link
+ * can't build a model with millions of ballots. A link has room for fewer steps than this.
  */
 const boundMax = 1000;
 
 /**
- * The protocol with room for the bounds that a run in the lab has raised. It is the same object if
- * all are in range.
+ * A copy of the protocol whose `freePlay.bounds` parameters have a `max` high enough for these
+ * values. Returns the protocol itself if all values are in range.
  *
  * @param values - Parameter values, as numbers or as the texts of a link.
  * @internal

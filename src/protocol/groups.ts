@@ -2,18 +2,19 @@ import { modelForRuns } from './model.ts';
 import type { Protocol } from './protocol.ts';
 
 /**
- * The names of the parts of a protocol that belong to its core. All other parts belong to its
- * options.
+ * The names of the parameters, mutations, sizes and properties of the basic protocol, without its
+ * optional extensions (such as pre-votes in Raft).
  */
 export type Core = Readonly<
   Record<'parameters' | 'mutations' | 'sizes' | 'properties', readonly string[]>
 >;
 
 /**
- * Finds the core of a protocol: the parameters and mutations without a `group`, the sizes that use
- * no option, and the properties that one of these sizes asks. Without such a size, the default
- * parameters decide. A situation that only an option can reach belongs to the options, even if the
- * core asks it and expects it to be unreachable.
+ * Finds the core of a protocol, which is the part without its optional extensions: the parameters
+ * and mutations without a `group`, the sizes that use no extension, and the properties that apply
+ * to one of these sizes. Without such a size, the default parameters decide. A `reachable` goal
+ * that only an extension can reach is not in the core, even if the core checks that it is
+ * unreachable.
  */
 export function coreOf(protocol: Protocol): Core {
   const parameters = namesIn(protocol.parameters, ({ group }) => group === undefined);
@@ -32,15 +33,18 @@ export function coreOf(protocol: Protocol): Core {
 }
 
 /**
- * The titles of a protocol's options, in the order in which its parameters and then its mutations
- * name them.
+ * The titles of a protocol's optional extensions, in the order in which its parameters and then its
+ * mutations name them as `group`.
  */
 export function groupsOf({ parameters, mutations }: Protocol): readonly string[] {
   const parts = [...Object.values(parameters), ...Object.values(mutations)];
   return [...new Set(parts.flatMap(({ group }) => group ?? []))];
 }
 
-/** The parameters of options that these values change from their defaults. */
+/**
+ * The parameters of optional extensions (those with a `group`) that these values change from their
+ * defaults.
+ */
 export function optionsIn(
   { parameters }: Protocol,
   values: Readonly<Record<string, unknown>>,

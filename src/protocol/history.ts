@@ -23,8 +23,8 @@ export interface Operation<Call = unknown, Answer = unknown> {
 }
 
 /**
- * The operations of each client, in order. One that is pending although the client has called
- * another is abandoned, for example because the client has crashed.
+ * The operations of each client, in order. An operation counts as abandoned if it is still pending
+ * when its client calls the next one, for example after a crash.
  *
  * Two runs have the same history if every operation follows the same completed operations. This is
  * all that `linearization` needs to know about real time, and it keeps the number of monitor states

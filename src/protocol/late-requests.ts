@@ -13,19 +13,20 @@ import { connectionClosed } from './server.ts';
 /** How a server treats the requests of a connection that has closed. */
 export interface LateRequestTraits {
   /**
-   * The types of the requests that have an effect without their connection. The others end with it.
+   * The types of the requests that can still take effect after their connection has closed.
+   * Requests of other types are discarded.
    */
   readonly types: readonly string[];
   /**
-   * The types of the messages that such a request can cause on the client's new connection, such as
-   * the events of watches.
+   * The types of the messages that a late request can cause on the client's new connection, such as
+   * watch events.
    */
   readonly events: readonly string[];
 }
 
 /**
- * The field that marks a message whose sender has restarted. It names that sender, because a chart
- * may pass the message on.
+ * The field that marks a message as sent before its sender restarted. The field names the sender,
+ * because a chart may forward the message.
  */
 export function markOf(sender: ProcessId): { readonly fromEarlierLife: ProcessId } {
   return { fromEarlierLife: sender };
@@ -47,22 +48,25 @@ export interface LateRequest {
   readonly lateConnection?: number;
 }
 
-/** The message `connectionClosed`, if requests of the client's earlier lives follow it. */
+/**
+ * The extra field of the message `connectionClosed`, if requests that the client sent before a
+ * restart are queued behind it.
+ */
 export interface LateClosing {
   /**
-   * For each new value of `lateConnection`, the number that this connection had so far, or
-   * {@link openConnection} for the connection that closes now. A lower number stands for a
-   * connection of which the server has seen nothing.
+   * Renumbers the client's closed connections. The index is the new value of `lateConnection`, and
+   * the item is the old value, or {@link openConnection} for the connection that closes now. An
+   * item below that stands for a connection that the server has never seen.
    */
   readonly lateConnections?: readonly number[];
 }
 
-/** The connection that a server has with a client, in {@link LateClosing}. */
+/** The number that stands for the client's open connection in {@link LateClosing}. */
 export const openConnection = -1;
 
 /**
- * A message in the queue after an overtaking: the index that it had before, and the fields that it
- * gains.
+ * A message in a queue that a request has reordered by overtaking: the message's earlier index, and
+ * the fields to add to it.
  */
 export interface Requeued {
   readonly at: number;
@@ -70,8 +74,9 @@ export interface Requeued {
 }
 
 /**
- * A client's queue after the request at an index has overtaken those of the client's earlier lives.
- * Undefined unless it is directly behind them, and one of them has an effect.
+ * The new order of a client's queue after the request at index `at` has overtaken the requests from
+ * before the client's restart. Undefined unless the request is directly behind the old requests,
+ * and one of those can still take effect.
  */
 export function overtaking(
   { types }: LateRequestTraits,
@@ -101,7 +106,7 @@ export function overtaking(
   return [{ at: closedAt, fields: { lateConnections } }, { at }, ...marked, ...behind];
 }
 
-/** The role of a server that doesn't answer late requests. */
+/** Changes a server's role so that it sends no replies to requests from closed connections. */
 export function withoutLateReplies(role: Role, { events }: LateRequestTraits): Role {
   const makePolicy = () => {
     const policy = role.makePolicy?.() ?? strictPolicy();

@@ -6,8 +6,8 @@ import { requireShape, shape } from './shape.ts';
 import { allFaultKinds, type FaultKind } from './faults.ts';
 
 /**
- * What a model leaves out. A result that has no violation shows it, after the faults that weren't
- * tried.
+ * What a model leaves out. A result without violations lists these limits after the faults that
+ * weren't tried.
  */
 export interface ModelLimits {
   /** What the `constraint` allows, in the protocol's terms: `'2 terms and 1 entry'`. */
@@ -18,10 +18,11 @@ export interface ModelLimits {
    */
   readonly differs?: readonly string[] | undefined;
   /**
-   * A fault that is known to break the protocol. A model that has this fault doesn't mention it.
+   * A fault that is known to break the protocol. A result mentions it only if the model doesn't
+   * allow that fault.
    */
   readonly brokenBy?: BreakingFault | undefined;
-  /** A size that covers more than this model. */
+  /** The name of a size of the protocol that covers more behaviors than this model. */
   readonly stronger?: string | undefined;
 }
 

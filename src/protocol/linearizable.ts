@@ -21,8 +21,8 @@ import type { Fixed } from './records.ts';
  */
 export interface Told<Call, Answer> {
   /**
-   * The client's name. If it calls again without a response, its earlier call can still take
-   * effect, or never.
+   * The client's name. If the client calls again without a response, its earlier call may take
+   * effect at any later time, or never.
    */
   readonly client: string;
   readonly call?: Call;
@@ -81,7 +81,8 @@ export function linearizable<State, Call, Answer>(
 }
 
 /**
- * The chart of a monitor made by {@link linearizable}. At the limit, its guard throws `FL309`.
+ * The chart of a monitor made by {@link linearizable}. Its guard throws `FL309` if a history has
+ * too many orders to try.
  * @internal
  */
 export function historyChart(rules: HistoryRules): AnyStateMachine {
@@ -151,14 +152,16 @@ export interface HistoryRules {
   readonly object: SequentialObject<unknown, unknown, unknown>;
   readonly table: ResultTable<unknown, unknown, unknown>;
   /**
-   * Present once a search has given up. The monitor then lets hard histories pass, so it can only
-   * show violations.
+   * Why the verdict is unknown, once the search for a linearization has given up on a history. The
+   * monitor then accepts histories that are too hard to decide, so it can find violations but can't
+   * prove their absence.
    */
   readonly whyUnknown?: string;
 }
 
 /**
- * Returns the report of an observation.
+ * Validates the call or response that the user's function reports for an observation, and returns
+ * it.
  *
  * @throws FaultlineError `FL107` for a report that would record nothing, or record it for no
  *   client.
@@ -222,7 +225,8 @@ export function limitText(history: History, isOutOfTime: boolean): string {
 }
 
 /**
- * The {@link limitText} of an error, if the monitor with this sentence has thrown it at its limit.
+ * The {@link limitText} in an error, if the monitor described by `says` threw the error because a
+ * history had too many orders to try.
  * @internal
  */
 export function whyGivenUp({ code, problem }: FaultlineError, says: string): string | undefined {

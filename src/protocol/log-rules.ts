@@ -24,24 +24,27 @@ export interface LogRules<Roles extends RoleRecord | RolesFunction = RoleRecord>
     readonly [Name in keyof RolesIn<Roles>]?: RoleLogRules<RolesIn<Roles>[Name]['chart']>;
   };
   /**
-   * The fields that hold the application's data, such as `command`. Charts see an object or list
-   * there as a text.
+   * The message fields that hold the application's data, such as `command`. An object or list in
+   * such a field reaches the chart as a string.
    */
   readonly opaque?: readonly string[];
-  /** Replacements, by name, for properties that know only the values of a check. */
+  /**
+   * Properties to check on a log in place of those with the same names, which assume the few values
+   * that a model check uses.
+   */
   readonly properties?: Readonly<Record<string, { readonly kind: 'invariant' | 'stepInvariant' }>>;
 }
 
 /**
- * The rules of a role. Its processes may also omit messages of their chart, and their stimuli may
- * have any fields.
+ * What a logged implementation of one role may do beyond its chart. With these rules, a process may
+ * also omit messages that its chart sends, and its stimuli may have any fields.
  */
 export interface RoleLogRules<Chart extends AnyStateMachine = AnyStateMachine> {
   /** Whether a process may send a message in its current state, any number of times. */
   sends?(message: LoggedMessage, process: LoggedProcess<Chart>): SendVerdict;
   /**
-   * Whether a message is a right reply to an earlier receipt, which allows one reply for each type
-   * and receiver.
+   * Whether a message is a correct reply to a message received earlier. Each received message
+   * allows one reply per type and receiver.
    */
   replies?(
     message: LoggedMessage,
@@ -49,8 +52,8 @@ export interface RoleLogRules<Chart extends AnyStateMachine = AnyStateMachine> {
     process: LoggedProcess<Chart>,
   ): SendVerdict;
   /**
-   * The choices that a message reveals, as events and names of timers. The chart takes them, and
-   * the message is tried again.
+   * The unlogged events and timeouts that a sent message implies, as events and names of timers.
+   * The chart handles them, and the message is then checked again.
    */
   implies?(
     message: LoggedMessage,
@@ -59,7 +62,10 @@ export interface RoleLogRules<Chart extends AnyStateMachine = AnyStateMachine> {
   ): readonly (EventObject | string)[];
   /** Whether a process may treat a received message as lost. */
   ignores?(message: ReceivedEvent<Chart>, process: LoggedProcess<Chart>): boolean;
-  /** Changes the chart, so that it takes implied events or remembers more. */
+  /**
+   * Changes the chart for checking logs, for example to handle the events from `implies` or to keep
+   * more context.
+   */
   chart?(chart: Chart): Chart;
   /** More context keys that survive a crash. */
   readonly durable?: readonly string[];
@@ -104,8 +110,8 @@ const roleKeys: Keys<RoleLogRules> = {
 };
 
 /**
- * The model with the log rules of its protocol. A mutation gets none, because they describe the
- * correct charts.
+ * The model with the log rules of its protocol. A mutated model gets no rules, because the rules
+ * describe the correct charts.
  *
  * @param logsSends - Whether a process logs what it sends. Otherwise, only its chart can tell.
  * @throws FaultlineError `FL108` for an unknown key, role or property.

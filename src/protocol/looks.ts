@@ -50,8 +50,8 @@ export interface ProcessLook {
    */
   readonly state?: string | undefined;
   /**
-   * Its hue. If looks use numbers, a message has the hue of its `term`, `ballot`, `epoch` or
-   * `fence`.
+   * The color of the process. If looks use numbers as colors, a message gets the color of its
+   * `term`, `ballot`, `epoch` or `fence`.
    */
   readonly color?: LookColor | undefined;
   /**
@@ -65,21 +65,22 @@ export interface ProcessLook {
    */
   readonly icon?: LookIcon | undefined;
   /**
-   * Its one important state. The shape is solid and has this icon: a crown for a leader, a padlock
-   * for a lock holder.
+   * Marks the process as being in its most important state. The shape turns solid and gets this
+   * icon: a crown for a leader, a padlock for a lock holder.
    */
   readonly fill?: LookFill | undefined;
-  /** What its hue stands for, in a pill beside the shape: `term 2`. */
+  /** A small label beside the shape that says what the process's color stands for: `term 2`. */
   readonly badge?: string | { readonly text: string; readonly color: LookColor } | undefined;
-  /** What runs down, such as a lease. */
+  /** A bar that shows how much is left of something, such as a lease. */
   readonly bar?: LookBar | undefined;
   /** A log, a queue or votes; or several of these. */
   readonly cells?: LookCells | readonly LookCells[] | undefined;
-  /** Its data: one line or several. */
+  /** The data to show for the process, as one line of text or several. */
   readonly value?: string | LookValue | readonly (string | LookValue)[] | undefined;
   /**
-   * Draws the process as a group of replicas with its `log` inside. A crash is that of its leader.
-   * `leader` counts the leaders from 1, so that the crown moves on; it is 0 while there is none.
+   * Draws the process as a group of replicas with its `log` inside. A crash of the process is drawn
+   * as a crash of the group's leader. `leader` numbers the successive leaders from 1, so that the
+   * crown moves to another replica; it is 0 while there is no leader.
    */
   readonly group?: { readonly leader: number } | undefined;
   /**
@@ -91,18 +92,22 @@ export interface ProcessLook {
   readonly links?: readonly LookLink[] | undefined;
   /** Loops around groups of processes, such as the quorum of a ballot. */
   readonly loops?: readonly LookLoop[] | undefined;
-  /** Why it refuses the message that it has just received: `1 < 2`. The message bounces off. */
+  /**
+   * Why the process refuses the message that it has just received: `1 < 2`. The lab shows the
+   * message bouncing off.
+   */
   readonly refusal?: string | undefined;
   /**
-   * Why it is in its state: `it got no reply in time`. The caption of the step in which this
-   * changes says it.
+   * Why the process is in its state: `it got no reply in time`. A step that changes the reason
+   * shows it in its caption.
    */
   readonly reason?: string | undefined;
-  /** The damage that has been done here: `client2's change is lost`. */
+  /** The damage that a bug has caused at this process: `client2's change is lost`. */
   readonly harm?: string | undefined;
   /**
-   * A client that is no process: the types of the stimuli that it sends, and the last reply to it.
-   * The lab draws the client, and a reply travels to it whenever its text changes.
+   * An outside client of this process that the model doesn't have as a process: the types of the
+   * stimuli that the client sends, and the last reply to it. The lab draws the client, and animates
+   * a reply whenever `reply` changes.
    */
   readonly client?: { readonly requests: readonly string[]; readonly reply?: string | undefined };
   /**
@@ -134,21 +139,24 @@ export const lookShapes = ['disc', 'tile', 'drum', 'sheet'] as const;
 /** One of {@link lookShapes}. */
 export type LookShape = (typeof lookShapes)[number];
 
-/** The icons that say what sets a process apart. */
+/** The icons that mark an important state of a process, such as a crown for a leader. */
 export const lookFills = ['crown', 'padlock', 'check', 'cross'] as const;
 
 /** One of {@link lookFills}. */
 export type LookFill = (typeof lookFills)[number];
 
-/** All icons: those of fills, and those that say what a process is. */
+/** All icons: {@link lookFills}, and the icons for kinds of processes. */
 export const lookIcons = [...lookFills, 'phone', 'ticket', 'printer'] as const;
 
 /** One of {@link lookIcons}. */
 export type LookIcon = (typeof lookIcons)[number];
 
-/** Something that runs down: a timer, or an amount in the context. */
+/**
+ * A bar in the picture of a process that shows what is left of a timer, or of an amount in the
+ * context.
+ */
 export type LookBar = {
-  /** What it is: `lease`. */
+  /** What the bar measures: `lease`. */
   readonly label: string;
   /** The color of the bar. By default, the hue of the process. */
   readonly color?: LookColor | undefined;
@@ -165,15 +173,15 @@ export type LookBar = {
 /** A row of cells. */
 export interface LookCells {
   /**
-   * The `log`s of peers are aligned. The cells of a `queue` have owners. `votes` are small, and are
-   * counted.
+   * How the row is drawn. A `log` is aligned with the logs of other processes, the cells of a
+   * `queue` have owners, and `votes` are small cells with a count.
    */
   readonly kind: 'log' | 'queue' | 'votes';
   /**
    * What the cells are, in the plural for votes: `keys` reads "2 of 3 keys". By default, the kind.
    */
   readonly label?: string | undefined;
-  /** What the notes of a log's entries are, for the legend of a picture: `term`. */
+  /** What the `note` of each log entry means, for the legend of a picture: `term`. */
   readonly noteLabel?: string | undefined;
   readonly items: readonly LookCell[];
 }
@@ -186,12 +194,13 @@ export interface LookCell {
   /** The color of the cell. By default, the hue of its owner, or else of the process. */
   readonly color?: LookColor | undefined;
   /**
-   * Solid if true, else dashed. In a log, it means that this process knows the entry to be
-   * committed.
+   * Draws the cell solid if true, and dashed otherwise. In a log, true means that this process
+   * knows the entry to be committed.
    */
   readonly isSettled?: boolean | undefined;
   /**
-   * The text of the entry that this one has overwritten. It is struck out before the cell's own.
+   * The text of the entry that this one has overwritten. It is shown struck out, before the cell's
+   * own text.
    */
   readonly replaces?: string | undefined;
   /** A line joins the cell to this process. It is dotted until the cell is settled. */
@@ -203,7 +212,7 @@ export interface LookCell {
 /** A line of data. */
 export interface LookValue {
   readonly text: string;
-  /** The process that wrote it. The line has its hue and its name. */
+  /** The process that wrote the value. The line shows that process's color and name. */
   readonly by?: ProcessId | undefined;
   /** Small print at the end of the line, instead of the writer's name: `rev 3`. */
   readonly note?: string | undefined;
@@ -236,8 +245,8 @@ export interface LookLoop {
 }
 
 /**
- * The run that has led to a state. A look reads from it what the state has forgotten, such as an
- * overwritten value.
+ * The run that has led to a state. A function in `looks` can use it to show data that the state no
+ * longer has, such as an overwritten value.
  */
 export interface RunSoFar<SeenView = View> {
   /** The last step; undefined in an initial state. */
@@ -248,7 +257,7 @@ export interface RunSoFar<SeenView = View> {
   readonly mutation?: string | undefined;
 }
 
-/** A step of a run, as a look sees it. */
+/** A step of a run, as the functions in `looks` receive it. */
 export interface PastStep<SeenView = View> {
   /** The process that handles `event`; undefined for faults and ticks. */
   readonly process: ProcessId | undefined;
@@ -261,8 +270,8 @@ export interface PastStep<SeenView = View> {
 }
 
 /**
- * Something outside the processes that they share, such as the file that a lock protects. By
- * default, it is a sheet.
+ * A resource that the processes share, such as the file that a lock protects. By default, it is
+ * drawn as a sheet of paper.
  */
 export interface SharedResource extends Pick<ProcessLook, 'shape' | 'icon' | 'value' | 'harm'> {
   /** Its name, or the id of the process that stores it. */
@@ -271,7 +280,7 @@ export interface SharedResource extends Pick<ProcessLook, 'shape' | 'icon' | 'va
   readonly usedBy: readonly ProcessId[];
 }
 
-/** One field of a scene. */
+/** One cell in the table that sums up a state: see {@link Scene}. */
 export interface SceneCell {
   readonly text: string;
   /** Whether the value is final or can still change. Leave it out if the question doesn't apply. */
@@ -291,7 +300,7 @@ export interface Scene {
   readonly rows: readonly { readonly name: string; readonly cells: readonly SceneCell[] }[];
 }
 
-/** The delays that a chart names, which name its timers. */
+/** The names of a chart's timers, which are the names of its delays. */
 type TimerOf<Chart extends AnyStateMachine> = keyof NonNullable<
   Parameters<Chart['provide']>[0]['delays']
 > &
@@ -317,7 +326,7 @@ export type SentencesOf<Roles extends RoleRecord | RolesFunction> = {
         | TimerOf<ChartOf<RolesIn<Roles>, Name>>
     ]?: (step: {
       readonly process: ProcessId;
-      /** A message also has `from`. */
+      /** The event that the step handles. If it is a message, it also has the sender as `from`. */
       readonly event: EventFromLogic<ChartOf<RolesIn<Roles>, Name>> & { readonly type: Type };
     }) => string;
   } & {

@@ -119,7 +119,8 @@ interface BinarySyntax {
   /** Operators with a higher precedence bind tighter. */
   readonly precedence: number;
   /**
-   * Whether it can follow an operator of the same precedence: `a op b op c` means `(a op b) op c`.
+   * Whether the operator can follow one of the same precedence without parentheses: `a op b op c`
+   * means `(a op b) op c`.
    */
   readonly chains: boolean;
 }

@@ -2,7 +2,10 @@ import type { AnyStateMachine } from 'xstate';
 import type { ActorAnswers } from './role.ts';
 import type { ProcessPolicy } from './policy.ts';
 
-/** What to assume about the surroundings of a machine. Made from the `--events` option. */
+/**
+ * What to assume about the environment of a single machine: its input, its events and the results
+ * of its actors. Made from the `--events` option.
+ */
 export interface MachineNotes {
   /** The name of the machine, such as that of its export. By default, the machine's own id. */
   readonly name?: string | undefined;
@@ -16,7 +19,7 @@ export interface MachineNotes {
   /** The answers of the promises, observables and callbacks that the machine invokes, by name. */
   readonly actors?: Readonly<Record<string, ActorAnswers>> | undefined;
   /**
-   * Ends the search for payloads early.
+   * Returns true when the search for event payloads must stop.
    *
    * @internal
    */
@@ -78,17 +81,17 @@ export type ValueType =
  * @internal
  */
 export interface Unloaded {
-  /** The variables that have stubs. */
+  /** The variables that could not be loaded, and were replaced by stubs. */
   readonly names: readonly string[];
   /** The errors that occurred. */
   readonly reasons: readonly string[];
-  /** Whether any environment variable has got an example. */
+  /** Whether a missing environment variable was given an example value. */
   readonly lacksVariables?: boolean;
 }
 
 /** An event with its payload. */
 export interface MachineEvent {
-  /** The type of the event. The payload stands beside it. */
+  /** The type of the event. The other fields are its payload. */
   readonly type: string;
   readonly [field: string]: unknown;
 }
@@ -99,8 +102,8 @@ export interface SingleMachine {
   /** The name of its only process, which is also that of its role. */
   readonly process: string;
   /**
-   * The payloads, input and answers that the machine reads but the notes don't declare, with the
-   * examples that the check has assumed.
+   * The example payloads, input and actor results that the check has assumed, because the machine
+   * reads them and the user hasn't declared them.
    */
   readonly assumed: MachineNotes;
   /**
@@ -114,7 +117,8 @@ export interface SingleMachine {
   /** The event types that only a wildcard such as `*` or `order.*` matches. */
   readonly unnamedTypes: readonly string[];
   /**
-   * The unnamed types that Faultline has guessed, because it knows no declaration of them.
+   * The event types that Faultline has made up to match wildcards, because it found no declared
+   * types for them.
    * @internal
    */
   readonly guessedTypes: readonly string[];
@@ -124,11 +128,14 @@ export interface SingleMachine {
   readonly unloaded?: Unloaded | undefined;
   /** Whether the time ran out before all payloads were generated. */
   readonly lacksPayloads?: boolean | undefined;
-  /** A text about the transitions that the machine may have lost, if it was read from JSON. */
+  /** A warning about the transitions that may be missing because the machine was read from JSON. */
   readonly lacks?: string | undefined;
-  /** The declared types of its events, if they were read. @internal */
+  /** The TypeScript types of the machine's events, if they could be read. @internal */
   readonly eventTypes?: MachineTypes['events'];
-  /** Present if it may declare types that could not be read. @internal */
+  /**
+   * Why the machine's TypeScript types could not be read, and how to fix that. Present only if the
+   * machine may declare types. @internal
+   */
   readonly untyped?: { readonly why: string; readonly fix: string } | undefined;
   /** @internal */
   readonly trial: TrialNotes;
@@ -142,13 +149,13 @@ export interface SingleMachine {
  */
 export interface TrialNotes extends Pick<ProcessPolicy, 'snapshotReaders'> {
   /**
-   * The names of the sources that the machine has read and that always returned the same value,
-   * such as `Date.now()`.
+   * The clocks and random generators that the machine has called, such as `Date.now()`. Each always
+   * returned the same value.
    */
   readonly fixedSources: Set<string>;
   /**
-   * The stub browser globals, with what the machine has written to them. Its checks get the same
-   * objects, so their traces can be replayed.
+   * The stubs for browser globals, including what the machine has written to them. All checks of
+   * the machine use these same objects, so that traces can be replayed.
    */
   readonly globals: Readonly<Record<string, unknown>>;
 }

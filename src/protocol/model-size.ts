@@ -16,7 +16,7 @@ const partitionsMax = 100_000;
 const startsMax = 1_000_000;
 
 /**
- * Rejects roles with too many processes before they are listed.
+ * Rejects roles with too many processes, before a list of these processes is built.
  *
  * @throws FaultlineError `FL109`.
  * @internal

@@ -55,33 +55,45 @@ export interface Model {
   readonly size: string | undefined;
   readonly mutation: string | undefined;
   readonly processes: readonly ProcessDeclaration[];
-  /** For each initial state, the index of each process's input. The last one varies fastest. */
+  /**
+   * For each initial state, the index of each process's input. The states are ordered so that the
+   * last process's input varies fastest.
+   */
   readonly starts: readonly (readonly number[])[];
   readonly monitors: readonly MonitorDeclaration[];
   /** The protocol's properties that apply to these parameters and faults. */
   readonly properties: Protocol['properties'];
   /**
-   * The properties that the faults rule out, each with the reason. Present only if there are some.
+   * The properties that are skipped because they don't apply to the model's faults, each with the
+   * reason. Present only if there are some.
    */
   readonly ruledOut?: readonly { readonly name: string; readonly why: string }[];
   /**
-   * A sentence about each chosen fault that the model includes anyway. Present only if there are
-   * some.
+   * A sentence about each chosen fault that adds nothing, because the network or the timing already
+   * has its effect. Present only if there are some.
    */
   readonly included?: readonly string[];
-  /** The faults without a limit for which states record whether one has occurred. @internal */
+  /**
+   * The kinds of unlimited faults that states don't count, but for which they record whether one
+   * has occurred. @internal
+   */
   readonly flagged?: readonly FaultKind[];
   readonly network: Network;
   readonly faults: Faults;
   readonly time: Time;
-  /** The budgets for work that a check applies. The model of a trace has none. */
+  /**
+   * How often a process may take each stimulus or timer in a check. The model that replays a trace
+   * has no such limits.
+   */
   readonly budgets?: Budgets;
-  /** Gives the processes clocks even if `time` has no horizon. @hidden */
+  /**
+   * Lets the processes read the time even if `time.horizon`, the limit on ticks, isn't set. @hidden
+   */
   readonly clocks?: Clocks | undefined;
   /**
-   * With shortened ticks and a budget for drift: how many ticks one clock can gain or lose in one
-   * error. Two clocks can't share an error. `faults.drift.max` is multiplied by this number, and
-   * `faults.total` is not. Default: 1. @internal
+   * How many ticks a clock can gain or lose in one drift error, in a model whose ticks were made
+   * shorter than declared. Each error affects only one clock. `faults.drift.max` is multiplied by
+   * this number, and `faults.total` is not. Default: 1. @internal
    */
   readonly ticksPerError?: number | undefined;
   /**
@@ -92,18 +104,27 @@ export interface Model {
 }
 
 /**
- * The clocks of a model. Without `ages` and a horizon, they advance forever, as in a trace. @hidden
+ * How the clocks of a model behave. Without `ages` and `time.horizon`, they advance forever, as in
+ * a trace. @hidden
  */
 export interface Clocks {
-  /** If present, the clocks stand still, and stored times age instead. */
+  /**
+   * If present, the clocks stand still, and each tick moves the stored timestamps into the past
+   * instead.
+   */
   readonly ages?: Ages | undefined;
   /** Called if a step or property gives another result half a tick later. */
   readonly onBetweenTicks?: (() => void) | undefined;
-  /** Whether to leave out the probes for the longest wait, because another search reports it. */
+  /**
+   * Whether to skip looking for the longest wait in the model, because another search reports it.
+   */
   readonly skipsWaits?: boolean;
 }
 
-/** How precisely a model knows the times in its past. All durations are in milliseconds. @hidden */
+/**
+ * How precisely states keep the age of a stored timestamp, when clocks stand still and timestamps
+ * move into the past. @hidden
+ */
 export interface Ages {
   /** Ages up to this many milliseconds are exact. */
   readonly exactAgeMs: number;
@@ -112,16 +133,20 @@ export interface Ages {
    * size. Never more than `exactAgeMs`.
    */
   readonly exactGapMs: number;
-  /** Times only move by multiples of this: the tick, or whole seconds if a chart rounds to them. */
+  /**
+   * Timestamps move only by multiples of this duration: one tick, or whole seconds if a chart
+   * rounds to seconds.
+   */
   readonly unitMs: number;
   /**
-   * For each field, the durations that steps add to its old times. The sums are treated like stored
-   * times, so that their order is exact too.
+   * For each field, the durations that steps add to a timestamp in that field, as in
+   * `startedAt + ttl`. The sums are treated like stored timestamps, so that their order is exact
+   * too.
    */
   readonly addedMs: ReadonlyMap<string, readonly number[]>;
   /**
-   * The durations with which the code is known to compare times. The tests of aging try each of
-   * them.
+   * The durations with which the code is known to compare the age of a timestamp. Each is tried
+   * when testing whether `exactAgeMs` is large enough.
    */
   readonly thresholdsMs?: readonly number[];
 }
@@ -186,7 +211,10 @@ export function modelOf(protocol: Protocol, choices: ModelChoices = {}): Model {
   );
 }
 
-/** Whether a model has no transition system, so that its runs need live processes. @internal */
+/**
+ * Whether a model can only be run, not searched state by state, because it has `program` roles or a
+ * `connections` network. @internal
+ */
 export function needsLiveRuns({ processes, network }: Model): boolean {
   return network.order === 'connections' || processes.some(({ program }) => program !== undefined);
 }
@@ -248,8 +276,8 @@ export function modelForRuns(protocol: Protocol, choices: ModelChoices = {}): Mo
 }
 
 /**
- * The model with the protocol's own charts and durable keys, or with its own network, faults and
- * time. What the user has chosen on top of the mutation stays. @internal
+ * Undoes one part of a model's mutation: `charts` restores the protocol's charts and durable keys,
+ * and `environment` restores its network, faults and time. The user's own choices stay. @internal
  */
 export function withoutMutation(model: Model, part: 'charts' | 'environment'): Model {
   const { protocol, parameters } = model;
@@ -277,8 +305,8 @@ export function withoutMutation(model: Model, part: 'charts' | 'environment'): M
 }
 
 /**
- * A copy of a model whose states record whether certain unlimited faults have occurred: those that
- * excuse these properties, or that its timers depend on. @internal
+ * A copy of a model whose states record whether certain unlimited faults have occurred: the faults
+ * in `unlessFault` of these properties, and those that `givesUpOn` depends on. @internal
  */
 export function withFlags(
   { flagged: _, ...model }: Model,
@@ -298,7 +326,9 @@ export function notAskedIn({ protocol, properties }: Model): readonly string[] {
   return Object.keys(protocol.properties).filter((name) => !Object.hasOwn(properties, name));
 }
 
-/** The properties that apply to a model, and the reasons for those that its faults rule out. */
+/**
+ * The properties that apply to a model's parameters and faults, and why its faults rule out others.
+ */
 function askedIn(
   model: Pick<Model, 'protocol' | 'parameters' | 'processes' | 'network' | 'faults' | 'time'>,
 ): Pick<Model, 'properties' | 'ruledOut'> {

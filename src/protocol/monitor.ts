@@ -127,10 +127,10 @@ export function monitorProperties(
   );
 }
 
-/** The notes of a monitor that apply to both of its properties. */
+/** The options of a monitor that apply both to its invariant and to its liveness property. */
 const sharedNotes = ['source', 'asked', 'needs', 'assumes', 'unlessFault'] as const;
 
-/** @throws FaultlineError `FL108` for a chart that stands in place of a monitor. */
+/** @throws FaultlineError `FL108` for a bare chart that wasn't wrapped in `monitor(…)`. */
 function requireWrapped(name: string, declared: unknown): void {
   requireKind(`The monitor "${name}"`, declared, "monitor('…', chart)");
   const { root, config } = declared as Partial<AnyStateMachine>;

@@ -4,8 +4,8 @@
  */
 
 /**
- * The repeatable replacement that a single machine gets for a function of Node. Without one, a step
- * that calls the function is left out.
+ * A deterministic replacement for a function of Node, used when a single machine is checked. If
+ * there is none, a step that calls the function is left out.
  */
 type FixedSource = ((...given: never[]) => unknown) | undefined;
 

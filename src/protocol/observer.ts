@@ -15,8 +15,8 @@ export type Rules<Memory> = Readonly<
 >;
 
 /**
- * A chart for a monitor that remembers something of what processes observe, and judges each
- * observation by it.
+ * Makes a chart for a monitor from plain functions. Each function gets the monitor's memory and an
+ * observed event, and returns a change to the memory, or `false` for a violation.
  *
  * @param memory - What it remembers at the start: its context.
  * @param rules - A handler for each type of observation. Other types are ignored.

@@ -7,11 +7,14 @@ import type { CallResults, CallOutcome, ResultTable } from './result-table.ts';
  */
 export const workMax = 5_000_000;
 /**
- * Once a search has given up, only a violation can change the verdict. Later searches get this much
- * work to find one.
+ * The lower limit on work after one search for a linearization has given up. Only a violation can
+ * then change the verdict.
  */
 export const quickWorkMax = 20_000;
-/** The work that is charged for each new position of the search, because of its memory. */
+/**
+ * The work that is charged for each new node of the search, to account for the memory that it
+ * takes.
+ */
 const positionWork = 8;
 
 /**
@@ -20,7 +23,9 @@ const positionWork = 8;
  */
 const narrowWidth = 8;
 const widthFactor = 4;
-/** The maximum number of positions with the same state that a new position is compared with. */
+/**
+ * How many earlier search nodes with the same object state a new node is compared with, at most.
+ */
 const rivalsMax = 16;
 
 /** An operation in a sequential order of all operations. */
@@ -62,7 +67,7 @@ export function searchOrder<Call, Answer>(
   return new OrderSearch(history, table, mayGoOn).run();
 }
 
-/** The results of calls in states. The search knows states only by their numbers. */
+/** The cached result of each call in each state of the object. States are identified by numbers. */
 type Table<Call, Answer> = Omit<ResultTable<unknown, Call, Answer>, 'invocationsOf'>;
 
 /** An operation, as the search needs it. */
@@ -70,7 +75,7 @@ interface Entry<Call, Answer> {
   readonly client: string;
   readonly call: Call;
   readonly results: CallResults<Call, Answer>;
-  /** The text of its answer, if it has one. */
+  /** The operation's response as text. Undefined if it has none. */
   readonly answer: string | undefined;
   /** For each client, how many answered operations must come first. */
   readonly after: readonly number[];
@@ -81,8 +86,8 @@ interface Entry<Call, Answer> {
   /** For an unanswered operation, its bit in {@link Position.used}. */
   readonly bit: bigint;
   /**
-   * The first position at which the answers mention a value of this call. Infinite if they never
-   * do.
+   * How early in the responses a value of this call first appears. Infinity if it never does. A
+   * heuristic for which call to try first.
    */
   rank: number;
 }
@@ -92,19 +97,21 @@ interface Entry<Call, Answer> {
  * operations that can follow it.
  */
 interface Cut<Call, Answer> {
-  /** The number of these operations for each client. */
+  /** For each client, how many of its operations are in the set. */
   readonly counts: readonly number[];
   readonly total: number;
   /** The answered operations that can come next. */
   readonly answered: readonly Entry<Call, Answer>[];
   /**
-   * The unanswered operations that can come next: those with a finite `rank`, and the others. Equal
-   * calls are adjacent.
+   * The unanswered operations that can come next, in two lists: those whose values appear in a
+   * response, and the others. Equal calls are adjacent.
    */
   readonly unanswered: readonly [Entry<Call, Answer>[], Entry<Call, Answer>[]];
   /** The lowest rank of all remaining answered operations. */
   readonly rankMin: number;
-  /** The cut after each of {@link answered}, once it is needed. */
+  /**
+   * For each operation in {@link answered}, this set with that operation added. Computed on demand.
+   */
   readonly next: Cut<Call, Answer>[];
   /**
    * For each state of the object, the sets of unanswered operations with which the search has
@@ -137,7 +144,7 @@ interface Move<Call, Answer> {
   readonly cost: number;
 }
 
-/** The positions and moves of a level, by their cost. */
+/** The nodes and moves that wait to be tried at one depth of the search, by their cost. */
 type Agenda<Call, Answer> = Map<number, (Position<Call, Answer> | Move<Call, Answer>)[]>;
 
 class OrderSearch<Call, Answer> {
@@ -147,13 +154,16 @@ class OrderSearch<Call, Answer> {
   readonly #lanes: Entry<Call, Answer>[][];
   readonly #answeredCount: number;
   #unanswered: Entry<Call, Answer>[] = [];
-  /** For each lane and index, the lowest rank from there on. */
+  /**
+   * For each client and index, the lowest `rank` among that client's answered operations from the
+   * index on.
+   */
   #ranksMin: readonly number[][] = [];
   #work = 0;
   /**
-   * A guided pass prefers the order in which the answers mention the calls' values, which suits
-   * lists and queues. Other passes prefer few unanswered calls, which suits registers and drops the
-   * most positions.
+   * Whether this pass of the search tries calls in the order in which the responses mention their
+   * values, which suits lists and queues. Otherwise it prefers orders with few unanswered calls,
+   * which suits registers and prunes the most.
    */
   #isGuided = false;
   /**
@@ -238,8 +248,8 @@ class OrderSearch<Call, Answer> {
   }
 
   /**
-   * Ranks each call by the first word in the answers that no other call has. Ranks only decide what
-   * is tried first.
+   * Ranks each call by where a word that is unique to it first appears in the responses. Ranks only
+   * decide what is tried first.
    */
   #rankCalls(): void {
     const wordsOf = (text: string) => text.match(/\w+/g) ?? [];
@@ -263,8 +273,8 @@ class OrderSearch<Call, Answer> {
   }
 
   /**
-   * A depth-first search with at most as many moves as a pass. It suits a long history with a few
-   * hard places.
+   * A depth-first search with at most as many moves as a breadth-first pass of this width. It suits
+   * a long history with a few hard places.
    */
   #dive(width: number): OrderResult<Call, Answer> | undefined {
     const stack: (Position<Call, Answer> | Move<Call, Answer>)[] = [this.#start()];
@@ -321,7 +331,10 @@ class OrderSearch<Call, Answer> {
     return orderOf(end as Position<Call, Answer>);
   }
 
-  /** Places each answered operation that can come next, and plans to try the unanswered ones. */
+  /**
+   * Extends an order by each answered operation that can come next, and queues the unanswered
+   * operations to be tried.
+   */
   #expand(from: Position<Call, Answer>, agenda: Agenda<Call, Answer>, next: typeof agenda): void {
     const { cut, state, used } = from;
     this.#work += positionWork;
@@ -340,7 +353,7 @@ class OrderSearch<Call, Answer> {
     }
   }
 
-  /** Plans to try the first unused entry from an index on, and returns it. */
+  /** Queues the first unused operation from an index on to be tried, and returns it. */
   #plan(
     agenda: Agenda<Call, Answer>,
     { from, entries, at: first, tried }: Omit<Move<Call, Answer>, 'cost'>,
@@ -413,8 +426,8 @@ function add<Item extends { cost: number }>(agenda: Map<number, Item[]>, item: N
 }
 
 /**
- * Empties an agenda, cheapest first. Items that are added meanwhile must not be cheaper than the
- * current one.
+ * Yields and removes the queued items, cheapest first. Items that are added meanwhile must not be
+ * cheaper than the current one.
  */
 function* byCost<Item>(agenda: Map<number, Item[]>): Generator<Item> {
   while (agenda.size > 0) {
@@ -425,8 +438,8 @@ function* byCost<Item>(agenda: Map<number, Item[]>): Generator<Item> {
 }
 
 /**
- * Records a position and returns true, unless its state was already reached with a subset of its
- * unanswered operations.
+ * Records a search node and returns true, unless an earlier node reached the same state using only
+ * a subset of this node's unanswered operations.
  */
 function isNew<Call, Answer>({ cut, state, used }: Position<Call, Answer>): boolean {
   const rivals = cut.reached.getOrInsertComputed(state, () => new Set());

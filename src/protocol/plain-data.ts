@@ -29,7 +29,10 @@ export function canonical(value: unknown, where: string, accepts?: 'any' | Class
   return textOf(value, { where, path: [], inside: [], texts });
 }
 
-/** Collects the classes whose objects expose no data, and therefore all count as equal. */
+/**
+ * Collects the names of the classes whose objects expose no data. All objects of such a class count
+ * as equal.
+ */
 export type Classes = Pick<Set<string>, 'add'>;
 
 /**
@@ -160,7 +163,9 @@ function requireOutside(value: object, cursor: Cursor): void {
   throw notPlain('an object that contains itself', cursor, 'store its name or id there instead.');
 }
 
-/** Like {@link textOf}. It lists the entries in the order of their texts. */
+/**
+ * Like {@link textOf}, for a Map, a Set or a Date. Entries are listed in the order of their texts.
+ */
 function collectionText(value: Collection, cursor: Cursor): string {
   const { path, inside, texts } = cursor;
   if (texts.isJson === true) throw notPlain(nameOf(value), cursor, replacementFor(value));
@@ -232,8 +237,8 @@ function instanceText(value: object, cursor: Cursor): string {
 }
 
 /**
- * The maximum depth to which nested objects of classes are compared. Some objects refer to half of
- * their program.
+ * The maximum depth to which nested class instances are compared. Without a limit, one instance
+ * could pull in much of the program's heap.
  */
 const instancesMax = 6;
 
@@ -320,11 +325,12 @@ function keyText(key: string): string {
 }
 
 /**
- * The same data as JSON can keep it, for traces and reports. Returns the value itself if JSON keeps
- * it.
+ * Converts data to a form that JSON preserves, for traces and reports. Returns the value itself if
+ * JSON already preserves it.
  *
  * A Map becomes `{ Map: [[key, value], …] }`, a Set `{ Set: […] }`, both sorted. A Date, a bigint,
- * `NaN` or an infinity becomes a text, and so does an object of a class inside two others.
+ * `NaN` or an infinity becomes a string, and so does a class instance that is nested in two other
+ * instances.
  */
 export function jsonData(value: unknown): unknown {
   return jsonInside(value, 0);
@@ -352,7 +358,10 @@ function jsonInside(value: unknown, instances: number): unknown {
 
 const plainData = 'use null, booleans, strings, numbers, and arrays and plain objects of these.';
 
-/** What to store instead of an object of a class, which can be changed although it is frozen. */
+/**
+ * Advice for errors, by class: what to store instead of an instance. Freezing an instance doesn't
+ * keep it from changing.
+ */
 const replacements: Readonly<Record<string, string>> = {
   Date: 'store its time as a number, date.getTime(), and make a Date of it where you need one: new Date(time).',
   Map: 'store a record instead: Object.fromEntries(map). Change it with { ...record, [key]: value }.',

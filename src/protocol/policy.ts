@@ -15,21 +15,25 @@ import { withClocksReplaced, withoutClock, type Outcome } from './without-clock.
  */
 export interface ProcessPolicy {
   /**
-   * Runs the chart's code for one step. Decides what the clock, random numbers and globals give it.
+   * Runs the chart's code for one step, and decides what that code gets from the clock, random
+   * numbers and globals.
    */
   run<Value>(step: () => Value): Outcome<Value>;
-  /** Runs a function that takes many steps, and may prepare for them once. */
+  /**
+   * Runs a function that takes many steps, so that setup such as replacing the clock is done only
+   * once.
+   */
   runSteps(steps: () => void): void;
   /** Evaluates a guard. */
   guardResult(call: GuardCall): unknown;
   /**
-   * Called when a step changes its data in place. Unless it throws, the step is computed again on
-   * writable copies.
+   * Called when a step changes its data in place. If this method doesn't throw, the step is
+   * computed again on writable copies.
    */
   onWrite(error: FaultlineError, event: EventObject): void;
   /**
-   * Called when a step fails. Unless it throws, the search records the error and goes on without
-   * the step.
+   * Called when a step fails. If this method doesn't throw, the search records the error and goes
+   * on without the step.
    */
   onError(error: FaultlineError): void;
   /** The error to report when the chart fails to start. */
@@ -40,13 +44,13 @@ export interface ProcessPolicy {
    */
   childEvents(child: AnyMachineSnapshot, declared: readonly EventObject[]): readonly EventObject[];
   /**
-   * Replaces data that differs between two computations of a step by a constant. Without it, a
-   * difference is an error.
+   * Returns a constant to use for a value that differs between two computations of the same step.
+   * If this function is missing, such a difference is an error.
    */
   readonly steadyValue?: (one: unknown, other: unknown) => unknown;
   /**
-   * Stands in for an actor that the process doesn't run, such as its parent. Without it, using one
-   * is an error.
+   * Returns a stub for an actor that the process doesn't run, such as its parent. If this function
+   * is missing, using such an actor is an error.
    */
   readonly outsideActor?: (id: string) => AnyActor;
   /** If present, the context may hold functions and objects of classes. */
@@ -54,8 +58,8 @@ export interface ProcessPolicy {
   /** Whether the events that the chart emits become messages and observations. */
   readonly emissions: 'delivered' | 'dropped';
   /**
-   * Completes an event that the chart emits, given the event that the step handles and the context
-   * before the step. Undefined drops it.
+   * Can change an event that the chart emits, or drop it by returning undefined. It also gets the
+   * event that the step handles, and the context before the step.
    */
   readonly asSent?: (
     event: EventObject,
@@ -63,13 +67,13 @@ export interface ProcessPolicy {
     context: unknown,
   ) => EventObject | undefined;
   /**
-   * Tracks the constant objects that the chart has received in stimuli. Without it, the chart gets
-   * copies, which suits generated payloads.
+   * Tracks the user's own objects that the chart receives in stimuli, to detect writes to them. If
+   * this is missing, the chart gets copies, which suits generated payloads.
    */
   readonly lent?: LentObjects;
   /**
-   * What happens to a plain function that could send events to an actor. A check never calls plain
-   * functions.
+   * Whether a plain function that could send events to an actor is an error, or is assumed to send
+   * none. A check never calls plain functions.
    */
   readonly unseenSends: 'refused' | 'assumed';
   /**
@@ -95,16 +99,25 @@ export interface ProcessPolicy {
   readonly madeUpIds: Set<string>;
 }
 
-/** How states that a search has merged are compared afterwards: see `MergedForms`. */
+/**
+ * How much effort goes into testing that merged states, which have equal data but may differ in key
+ * order or object identity, behave alike: see `MergedForms`.
+ */
 interface ComparisonEffort {
-  /** The number of steps to compare, besides one for each step that the search has taken. */
+  /**
+   * How many steps may be compared in addition to the basic allowance, which is one for each step
+   * that the search has taken.
+   */
   readonly extraStepsMax: number;
   /**
    * Whether all stimuli of a state are compared at once. That is faster, but may overshoot the
    * number of steps.
    */
   readonly joinsStimuli: boolean;
-  /** Whether no steps are compared if the chart's code can't read the order of keys. */
+  /**
+   * Whether to skip the comparison if an analysis of the chart's code shows that it can't read the
+   * order of keys.
+   */
   readonly usesProof: boolean;
 }
 
@@ -119,8 +132,8 @@ export interface GuardCall {
 }
 
 /**
- * Makes the policy of a role or a monitor: whatever the model can't represent ends the check with
- * an error. @internal
+ * Makes the default policy of roles and monitors: anything that a model can't represent, such as
+ * reading the real clock, ends the check with an error. @internal
  */
 export function strictPolicy(): ProcessPolicy {
   return {

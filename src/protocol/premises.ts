@@ -77,8 +77,9 @@ export function whyRuledOut(
 }
 
 /**
- * The first need that a model doesn't meet, in words. A repair needs its fault and amnesia a crash,
- * whether or not that is listed, too.
+ * Names the first fault or repair in a property's `needs` that the model doesn't allow, such as
+ * `2 crashes`. A repair also needs its fault, and amnesia needs a crash, even if these aren't
+ * listed.
  */
 function lackingOf(
   needs: NonNullable<Premises['needs']>,
@@ -118,8 +119,8 @@ export function excusingFaults({ unlessFault = false }: UnlessFault): readonly F
 }
 
 /**
- * The faults without a limit that excuse a property. States don't count them, but have to record
- * whether one has occurred.
+ * The faults in a property's `unlessFault` that have no limit. States don't count such faults, but
+ * must record whether one has occurred.
  */
 export function uncountedExcuses(model: AllowedFaults, property: object): readonly FaultKind[] {
   return excusingFaults(property).filter((kind) => !isCounted(model, kind));
@@ -132,14 +133,14 @@ export function uncountedExcuses(model: AllowedFaults, property: object): readon
 export const recordedFaults = Symbol.for('faultline.recordedFaults');
 
 /**
- * The key of a view's test whether a clock differs from the true time. A clock can start wrong
- * without any step of drift.
+ * The key of a hidden method of `View` that tells whether a clock differs from the true time. A
+ * clock can start wrong without any drift step.
  */
 export const wrongClockTest = Symbol.for('faultline.wrongClockTest');
 
 /**
- * A condition that is also true once one of the faults has occurred. For a step, the state after it
- * decides.
+ * Wraps a condition so that it is also true once a fault in `unlessFault` has occurred. For a
+ * condition on a step, the state after the step counts.
  */
 export function excused<Views extends View[]>(
   holds: (...views: Views) => boolean,

@@ -50,8 +50,8 @@ export interface ProcessDeclaration {
   /** The role's function `stimuli`, if it reads the local state of this process. */
   readonly chooseStimuli?: ChooseStimuli | undefined;
   /**
-   * Present if a system is to try only a sample of the stimuli. It is called once for each local
-   * state. @internal
+   * Present if a search should try only a sample of the stimuli. It is called once for each local
+   * state, and returns the function that picks the sample. @internal
    */
   readonly sampleStimuli?: (() => StimulusSample) | undefined;
   /** The declared answers of the actors that the chart invokes, by name. */
@@ -66,16 +66,22 @@ export interface ProcessDeclaration {
   /** For timers in `awaits`, the tags of a process that won't answer. */
   readonly givesUpOn?: Role['givesUpOn'];
   /**
-   * The stimuli and timers that are never fair and don't end a deadlock. Undefined if there are
-   * none.
+   * The stimuli and timers that stand for something going wrong. They need never occur, so they
+   * aren't fair and don't end a deadlock. Undefined if there are none.
    */
   readonly failures?: readonly string[];
-  /** For each type of message that it sends, the field whose items arrive in any order. */
+  /**
+   * For each type of message that the process sends, the list field whose items can arrive in any
+   * order.
+   */
   readonly anyOrder?: NonNullable<Role['anyOrder']>;
   /** The fields of its messages that an implementation needn't send. */
   readonly ghostFields?: readonly string[];
   readonly obsolete?: IsObsolete | undefined;
-  /** Present only while a log is followed. */
+  /**
+   * What an implementation may do beyond the chart. Present only while a log is checked against the
+   * model.
+   */
   readonly logRules?: RoleLogRules;
   /** Present if the process is a ready-made server. */
   readonly server?: ServerTraits;
@@ -119,8 +125,8 @@ export function roleUnder({ crash }: Faults, name: string, role: Role): Role {
 }
 
 /**
- * Whether a role follows older rules for connections and heartbeats, as in an older trace,
- * `faultline run` and its logs. @internal
+ * Whether a role follows the legacy rules for connections and heartbeats. Old traces,
+ * `faultline run` and its logs use these rules. @internal
  */
 export function hasEarlierRules(
   role: Pick<ProcessDeclaration, 'rules' | 'revivesSessions'>,
@@ -137,8 +143,8 @@ function idsOf(name: string, { count }: Role): readonly ProcessId[] {
 export function processesOf(name: string, role: Role, mutation: Mutation<RoleRecord> | undefined) {
   const chart = mutation?.charts?.[name]?.(role.chart) ?? role.chart;
   const policy = role.makePolicy?.() ?? strictPolicy();
-  // A check freezes the answers of actors, so it takes a copy. No chart can tell, because each
-  // delivery is a copy anyway.
+  // A check freezes the declared results of actors, so it works on a copy of them. A chart can't
+  // see the difference, because each delivery is a copy anyway.
   const actors = frozenCopy(role.actors);
   return idsOf(name, role).map((id, index): ProcessDeclaration => {
     const info = { id, index };
@@ -180,8 +186,8 @@ function areEvents(stimuli: unknown): boolean {
 }
 
 /**
- * Calls a role's function `stimuli` without a local state. If it doesn't ask for one, its list
- * applies in every state.
+ * Calls a role's function `stimuli` without a local state. If the function never reads the local
+ * state, its result applies in every state.
  *
  * @throws FaultlineError `FL206` if the list depends on chance.
  */
@@ -209,8 +215,8 @@ function declaredStimuli(
   const { value, failure, used } = call({ get });
   if (readCount === 0 && failure !== undefined) call({ enumerable: true, get });
   if (readCount === 0) {
-    // Also detect a function that reads the local state from a copy of its argument, and tolerates
-    // that it is missing there.
+    // The function may read the local state from a spread copy of its argument, without failing
+    // when the state is missing there. A proxy detects such a read.
     const read = (_: unknown, key: PropertyKey) => (key === 'toJSON' ? undefined : get());
     call({ enumerable: true, value: new Proxy(get, { get: read, has: get, ownKeys: get }) });
   }

@@ -159,7 +159,10 @@ export interface ProgramOptions<Count extends number | undefined = number | unde
   readonly calmMs?: number | undefined;
 }
 
-/** The chart as which properties see a program: its context is the result of `state`. */
+/**
+ * The chart type that properties see for a program. Its context is the result of the handler
+ * `state`.
+ */
 export type ProgramChart<State extends object> = StateMachine<
   State,
   AnyEventObject,

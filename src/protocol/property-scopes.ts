@@ -1,6 +1,6 @@
 import type { LivenessProperty, PropertyKind } from './property.ts';
 
-/** The scopes that a search decides state by state. */
+/** The kinds of claims that a search can decide one state or step at a time. */
 type SafetyScope =
   /** A predicate is true in every state. */
   | 'everyState'
@@ -13,7 +13,7 @@ type SafetyScope =
   /** A mapping turns every step into one of an abstract protocol. */
   | 'abstraction';
 
-/** The scopes that need the whole graph of states. */
+/** The kinds of claims that can only be decided on the whole state graph. */
 type LivenessScope =
   /** Every fair behavior satisfies the property. */
   | 'behaviors'
@@ -43,8 +43,8 @@ const propertyScopes = {
 };
 
 /**
- * The questions that searches, walks, logs and reports may ask about a property's scope. They never
- * compare its name, so a new scope can't be overlooked.
+ * The traits of a kind of claim, such as "true in every state". Searches, walks, logs and reports
+ * test these traits and never the name of the kind, so that a new kind can't be overlooked.
  */
 interface ScopeTraits {
   /** Whether the property is decided on the whole graph, after all states have been found. */
@@ -69,7 +69,10 @@ interface ScopeTraits {
   readonly hasAbstractTrace: boolean;
   /** Whether a counterexample may end in a cycle. */
   readonly hasLasso: boolean;
-  /** Whether it takes a search from the end of a run to tell if the run violates the property. */
+  /**
+   * Whether a run alone can't show a violation, so that a search from its last state must show that
+   * the goal is unreachable.
+   */
   readonly needsGoalSearch: boolean;
 }
 
@@ -154,14 +157,17 @@ const scopeTraits = {
 } as const satisfies Record<SafetyScope, ScopeTraits & { isLiveness: false }> &
   Record<LivenessScope, ScopeTraits & { isLiveness: true }>;
 
-/** The kinds of properties whose scope has a trait. */
+/** The kinds of properties for which a trait in {@link ScopeTraits} is true. */
 export type KindsWith<Trait extends keyof ScopeTraits> = {
   [Kind in PropertyKind]: (typeof scopeTraits)[(typeof propertyScopes)[Kind]][Trait] extends true
     ? Kind
     : never;
 }[PropertyKind];
 
-/** Whether the scope of a property, or of a result about one, has a trait. */
+/**
+ * Whether a trait in {@link ScopeTraits} is true for the kind of a property, or of a property's
+ * result.
+ */
 export function hasTrait<
   Subject extends { readonly kind: PropertyKind },
   Trait extends keyof ScopeTraits,

@@ -83,7 +83,10 @@ export interface LeadsTo extends StatedOfBehaviors, UnlessFault {
 export interface AlwaysEventually extends StatedOfBehaviors, UnlessFault {
   readonly kind: 'alwaysEventually';
   readonly holds: StatePredicate<View>;
-  /** If this changes between two states, `holds` was true in between. @internal */
+  /**
+   * A bit that flips when a single step makes `holds` true and then false again. If the bit differs
+   * between two states, `holds` counts as true in between. @internal
+   */
   readonly phase?: StatePredicate<View>;
 }
 /** A condition that is true from some point on in every fair behavior. */
@@ -106,7 +109,7 @@ export interface Ltl extends StatedOfBehaviors {
 
 /** Properties of single states and steps. */
 export type SafetyProperty = Invariant | StepInvariant | Reachable | DeadlockFree | Refines;
-/** Properties of what follows a state. */
+/** Properties of the future of a state, such as "eventually". They need the whole state graph. */
 export type LivenessProperty =
   Eventually | LeadsTo | AlwaysEventually | EventuallyAlways | AlwaysReachable | Ltl;
 /** Any property of a protocol. */
@@ -354,8 +357,8 @@ export interface LivenessNotes<
 }
 
 /**
- * Whether a property is about what follows a state. Such a property is checked after all states
- * have been found.
+ * Whether a property is about the future of a state, such as "eventually". Such a property is
+ * checked after all states have been found.
  */
 export function isLiveness(property: Property): property is LivenessProperty {
   return hasTrait(property, 'isLiveness');
@@ -446,7 +449,7 @@ function fair(says: string, notes: LivenessNotes = {}) {
 }
 
 /**
- * The fairness that the notes of a property declare, with the repairs that they assume.
+ * The fairness assumptions in a property's options, plus fairness for the repairs in `assumes`.
  *
  * @throws FaultlineError `FL108` or `FL303` for invalid notes.
  * @internal

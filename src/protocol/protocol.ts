@@ -162,7 +162,7 @@ export interface ProtocolDeclaration<
   readonly id: string;
   /** The display name of the protocol. By default, its id. */
   readonly title?: string;
-  /** What it is for, in a paragraph. The lab and the pages show it. */
+  /** What the protocol is for, in a paragraph. The lab and the generated pages show this text. */
   readonly about?: string;
   /** Where the protocol is published. */
   readonly source?: string;
@@ -192,8 +192,8 @@ export interface ProtocolDeclaration<
   readonly constraint?: (view: View<Roles, ValuesOf<Parameters>>) => boolean;
   /**
    * Limits the steps that create work, such as `{ writer: { begin: 3 } }`. Time, retries and
-   * deliveries stay unlimited. If something keeps growing without them, the verdict is `unknown`,
-   * and offers some.
+   * deliveries stay unlimited. If the state keeps growing without budgets, the verdict is
+   * `unknown`, and the result suggests budgets.
    */
   readonly budgets?: ByParameters<ValuesOf<Parameters>, Budgets | undefined>;
   /**
@@ -202,18 +202,19 @@ export interface ProtocolDeclaration<
    */
   readonly eventsMax?: ByParameters<ValuesOf<Parameters>, number | undefined>;
   /**
-   * Checks only the paths with at most this many states, including the initial one. It excludes
-   * `eventsMax`.
+   * Checks only the paths with at most this many states, including the initial one. You can't
+   * combine it with `eventsMax`.
    */
   readonly depthMax?: ByParameters<ValuesOf<Parameters>, number | undefined>;
   /**
-   * If messages pile up, liveness, deadlocks and traps pass with at most this many copies of each
+   * A bound for models in which messages pile up without limit. Liveness, deadlock and
+   * `alwaysReachable` properties then pass if they hold with at most this many copies of each
    * message in flight.
    */
   readonly copiesMax?: ByParameters<ValuesOf<Parameters>, number | undefined>;
   /**
-   * If the code reads the clock and has no proof, the check passes although waits of more
-   * milliseconds are only sampled.
+   * Lets a check pass when charts read the clock and it can't prove a result for all time. Waits of
+   * up to this many milliseconds are then checked exactly, and longer waits are only sampled.
    */
   readonly sampledAfterMs?: ByParameters<ValuesOf<Parameters>, number | undefined>;
   readonly properties?:
@@ -243,16 +244,19 @@ export interface ProtocolDeclaration<
     run: RunSoFar<View<Roles, ValuesOf<Parameters>>>,
   ) => SharedResource;
   /**
-   * What the protocol lacks in a state until a failure is repaired:
-   * `no majority for a new election`. The lab and captions say it, so it must stay true with a
-   * mutation, and while earlier messages still arrive.
+   * Describes what keeps the protocol from making progress in a state, until a failure is repaired:
+   * `no majority for a new election`. The lab and captions show this text, so it must also be true
+   * with a mutation, and while earlier messages still arrive.
    */
   readonly outage?: (view: View<Roles, ValuesOf<Parameters>>) => string | undefined;
-  /** How steps read in traces, in the lab and on pages, where the names of events don't say it. */
+  /**
+   * Sentences that describe steps in traces, in the lab and on pages. Use them where the name of an
+   * event doesn't explain the step.
+   */
   readonly sentences?: SentencesOf<Roles>;
   /**
-   * Steps that are worth seeing, by title. The lab takes them at a click. They can depend on the
-   * current state.
+   * Sequences of steps that are worth seeing, by title. The lab plays one at a click. A sequence
+   * can depend on the current state.
    */
   readonly situations?: Readonly<
     Record<string, SituationSteps | ((view: View<Roles, ValuesOf<Parameters>>) => SituationSteps)>
@@ -263,8 +267,8 @@ export interface ProtocolDeclaration<
    */
   readonly textbookRuns?: ByParameters<ValuesOf<Parameters>, readonly TextbookRun[]>;
   /**
-   * How a run in the lab may go beyond its model: the parameters that only bound a check, those
-   * that allow restarts, and a sequel.
+   * How an interactive run in the lab may exceed the checked model: which parameters it may raise,
+   * which ones allow restarts, and how a counterexample continues.
    */
   readonly freePlay?: FreePlay<ValuesOf<Fixed<Parameters>>, View<Roles, ValuesOf<Parameters>>>;
   /** The properties that this protocol is known to violate. All others are expected to hold. */
@@ -285,8 +289,8 @@ export interface ProtocolDeclaration<
   /** The main guarantees with their conditions, in the order in which a page lists them. */
   readonly promises?: readonly Promises[];
   /**
-   * The properties that the protocol gives up by design. Where their violation is expected, the lab
-   * doesn't call it harm.
+   * The properties that the protocol gives up by design. The lab doesn't present an expected
+   * violation of these as damage.
    */
   readonly tradeOffs?: readonly string[];
   readonly mutations?: Readonly<
@@ -299,7 +303,10 @@ export interface ProtocolDeclaration<
       >
     >
   >;
-  /** The mutants that may survive `mutate` although they change the behavior, with the reasons. */
+  /**
+   * The mutants that `faultline mutate` accepts although they change the behavior and violate no
+   * property, with the reasons.
+   */
   readonly survivors?: readonly AllowedSurvivors[];
   /**
    * What the log of an implementation may contain beyond the steps of the charts. Checks don't read
@@ -376,7 +383,7 @@ export interface Protocol {
   readonly limitsFor?: (parameters: ParameterValues) => ModelLimits | undefined;
   readonly promises?: readonly Promises[] | undefined;
   readonly tradeOffs?: readonly string[] | undefined;
-  /** How a run in the lab may go beyond its model. */
+  /** How an interactive run in the lab may exceed the limits of the checked model. */
   readonly freePlay?: FreePlay | undefined;
   readonly mutations: Readonly<Record<string, Mutation>>;
   readonly survivors?: readonly AllowedSurvivors[] | undefined;
@@ -619,7 +626,8 @@ export function declarationStack(protocol: Protocol): string | undefined {
 
 /**
  * Copies a record to an object without a prototype. In a plain object, a property named `valueOf`
- * would seem to have an expectation, and a role named `constructor` a look.
+ * would seem to have an expectation, and a role named `constructor` would seem to have an entry in
+ * `looks`.
  */
 function ownRecord<Value extends object>(declared: Value | undefined): Value {
   return Object.assign(Object.create(null) as Value, declared);

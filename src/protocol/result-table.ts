@@ -3,9 +3,9 @@ import { answerKey, type SequentialObject } from './history.ts';
 import { isSameData } from './plain-data.ts';
 import { ValueTable, type Source } from './values/value-table.ts';
 
-/** The base cost of computing a new result, in lookups of a known result. */
+/** The base cost of computing the result of a call, where looking up a cached result costs 1. */
 const resultWeight = 8;
-/** The number of values in a state or an answer that add 1 to the cost of a result. */
+/** The cost of a result grows by 1 for every so many values in its state and answer. */
 const valuesPerWeight = 4;
 /** If the cached results weigh more than this in total, they are dropped before the next search. */
 const keptWeightMax = 2_000_000;
@@ -47,13 +47,13 @@ export class ResultTable<State, Call, Answer> {
   /** The number of the initial state. */
   initial = 0;
   /**
-   * The weight of the distinct results that the current search has used. It doesn't depend on
-   * earlier searches.
+   * The total cost in time and memory of the distinct results that the current search has used,
+   * whether or not an earlier search had cached them.
    */
   weight = 0;
   /**
-   * The long searches that have found no order, by a text of their history that contains the ids of
-   * its calls.
+   * Caches the long searches that found no linearization. The key is a text of the history, made
+   * from the ids of its calls.
    */
   readonly failures = new Map<string, { readonly isRefuted: boolean; readonly work: number }>();
   readonly #object: SequentialObject<State, Call, Answer>;
@@ -84,7 +84,7 @@ export class ResultTable<State, Call, Answer> {
     this.forget();
   }
 
-  /** Frees the states and results so far. Histories don't refer to them. */
+  /** Frees all cached states and results. That is safe, because histories don't refer to them. */
   forget(): void {
     this.#callValues = new ValueTable();
     this.#callsByObject = new WeakMap();
@@ -159,7 +159,7 @@ export class ResultTable<State, Call, Answer> {
   }
 
   #numberOf(value: unknown, values = this.#stateValues): number {
-    // This call freezes the value.
+    // `numberOf` is called only to freeze the value.
     values.numberOf(value, this.#source);
     return values.formOf([value], this.#source);
   }

@@ -157,15 +157,18 @@ export interface ActorAnswers<Output = unknown, Value = unknown> {
   /** The outputs with which a promise can resolve. An observable completes without one. */
   readonly done?: readonly Output[];
   /**
-   * The errors with which a promise or an observable can fail. Without it, it only fails if
-   * `onError` is there.
+   * The errors with which a promise or an observable can fail. If you leave this out, the actor
+   * fails only if its `invoke` has an `onError`.
    */
   readonly error?: readonly unknown[];
   /** The values that an observable can emit. */
   readonly next?: readonly Value[];
   /** The events that a callback can send. By default, all events that its parent handles. */
   readonly sends?: readonly EventObject[];
-  /** For a child of a single machine: the payloads of the events that the program sends to it. */
+  /**
+   * For a child machine, when a single machine is checked: the events, with payloads, that the
+   * surrounding program sends to the child.
+   */
   readonly receives?: readonly EventObject[];
 }
 
@@ -248,8 +251,8 @@ export interface RoleOptions<
    */
   readonly awaits?: AwaitsOf<Chart>;
   /**
-   * Whether these timers also fire while an awaited process is paused, as those do that wait for
-   * heartbeats. False by default: an accurate timer outlasts every pause.
+   * Whether the timers in `awaits` also fire while an awaited process is paused, as a heartbeat
+   * timeout would. False by default: an accurate timer waits until the pause ends.
    */
   readonly suspectsPaused?: boolean;
   /**
@@ -266,8 +269,9 @@ export interface RoleOptions<
   readonly givesUpOn?: Readonly<Record<string, readonly string[]>>;
   /**
    * The stimuli and timers that stand for something going wrong, such as `['expire']`. They can
-   * occur, but needn't: they aren't fair, and don't end a deadlock. A timer in `awaits` waits for
-   * heartbeats. It is an ordinary timer once its processes have crashed, or while they are cut off.
+   * occur, but needn't: they aren't fair, and don't end a deadlock. A timer that is also in
+   * `awaits` stands for missing heartbeats. It becomes an ordinary, fair timer once the awaited
+   * processes have crashed, or while they are cut off.
    */
   readonly failures?: readonly string[];
   /**
@@ -290,8 +294,8 @@ export interface RoleOptions<
   /**
    * Which messages no longer matter to a process:
    * `(context, message) => message.ballot < context.promised`. A check drops them, which can leave
-   * far fewer states. It fails if one would change or send anything, now or later, also after a
-   * restart, or if a property reads messages of its type.
+   * far fewer states. The check fails if a dropped message would change or send anything, now or
+   * later, also after a restart, or if a property reads messages of its type.
    */
   readonly obsolete?: ObsoleteOf<Chart> | undefined;
 }
@@ -331,7 +335,10 @@ export interface Role<
   readonly rules?: ServerVersion;
   /** Present if the role is made of ordinary code. Its chart is then empty. */
   readonly program?: Program;
-  /** Makes the policy of its processes, once for each model. Default: the strict one. @internal */
+  /**
+   * Makes the {@link ProcessPolicy} that the role's processes share, once for each model. Default:
+   * `strictPolicy`. @internal
+   */
   readonly makePolicy?: () => ProcessPolicy;
 }
 
@@ -471,7 +478,7 @@ export function role<
   };
 }
 
-/** The option `heartbeatMs`, as a part of a role. */
+/** Validates the option `heartbeatMs`, and returns an object to spread into the role. */
 function heartbeatOf({ id }: AnyStateMachine, heartbeatMs: number | undefined) {
   if (heartbeatMs === undefined) return {};
   const example = 'a number of milliseconds, 0 or more, heartbeatMs: 2000';
@@ -480,7 +487,7 @@ function heartbeatOf({ id }: AnyStateMachine, heartbeatMs: number | undefined) {
   return { heartbeatMs };
 }
 
-/** The option `ghostFields`, as a part of a role. */
+/** Validates the option `ghostFields`, and returns an object to spread into the role. */
 function ghostsOf({ id }: AnyStateMachine, ghostFields: readonly string[] = []) {
   const isGhost = (name: unknown) => typeof name === 'string' && name !== 'type' && name !== 'to';
   const example = `a list of fields other than "type" and "to", ghostFields: ['sentBy']`;
@@ -517,16 +524,16 @@ export function durablePart(
 }
 
 /**
- * What is durable at a process whose disk was never written. Compare it by identity: a disk can
- * also hold an empty record.
+ * The durable data of a process that has never written any. Compare it by identity: written data
+ * can be an empty record too.
  *
  * @internal
  */
 export const emptyDisk: Readonly<Record<string, unknown>> = Object.freeze({});
 
 /**
- * The input with which a process restarts: its own. A record also gets what was durable as
- * `recovered`.
+ * The input with which a process restarts: its original input. If that input is a record, the
+ * durable data is added as `recovered`.
  *
  * @internal
  */
@@ -581,7 +588,7 @@ export interface NonceEvent {
 
 /** A message in flight, as a property sees it. */
 export interface Envelope {
-  /** The type of the message. Its other fields stand beside it. */
+  /** The type of the message. The other fields are its payload. */
   readonly type: string;
   /** The sender. */
   readonly from: ProcessId;

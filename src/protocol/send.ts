@@ -127,8 +127,8 @@ export function broadcast<
 }
 
 /**
- * For each message whose receiver has replaced a field `to`, its value. Only a check refuses that,
- * not a running process.
+ * Maps each message whose own field `to` was overwritten with its receiver to the value that was
+ * lost. A check reports this as an error, and a running process doesn't.
  */
 const replacedFields = new WeakMap<object, unknown>();
 
@@ -155,7 +155,7 @@ export function requireNoReplacedField(sent: EventObject): void {
 }
 
 /**
- * A message or an observation with its sender.
+ * Adds the sender to a message or an observation, as `from`.
  *
  * @throws FaultlineError `FL201` if that would replace a field of its own.
  * @internal

@@ -14,8 +14,8 @@ export interface ConnectionTraits {
   /** The keys of the context that a crash empties, such as the watches. */
   readonly keys?: readonly string[];
   /**
-   * The requests that client libraries send after a crash in this context: first
-   * {@link restoreWatches}, and then a request that the server has not answered yet.
+   * Given the server's context at a crash, the requests that client libraries then send again:
+   * first {@link restoreWatches}, and then any request that the server has not answered yet.
    */
   readonly resends?: (context: never) => readonly Resend[];
   /** Whether client libraries send a request again that has got no reply. */
@@ -23,20 +23,23 @@ export interface ConnectionTraits {
   /** Adds the transition for {@link restoreWatches} to the chart. */
   readonly withRestoring?: (chart: AnyStateMachine) => AnyStateMachine;
   /**
-   * Whether a library may restore its watches only after it has sent the requests that have waited
-   * for the server.
+   * Whether, after a server crash, a client library might send its queued requests first and
+   * register its watches again afterward.
    */
   readonly mayRestoreLate?: boolean;
   /**
-   * Whether a request sets a watch and gets a reply. A library doesn't both restore that watch and
-   * send the request again.
+   * Whether a request both sets a watch and gets a reply. After a crash, a client library either
+   * restores that watch or resends the request, never both.
    */
   readonly setsWatch?: (request: never) => boolean;
-  /** The types of the events of watches. A library that restores its watches misses none. */
+  /**
+   * The types of the messages that watches send. A client library that restores its watches misses
+   * none of these messages.
+   */
   readonly watchEvents?: readonly string[];
   /**
-   * The types of the messages that report an expiry. A crash loses none, because the next heartbeat
-   * would bring it again.
+   * The types of the messages that report an expiry to a client. A server crash never loses these,
+   * because the client's next heartbeat would get the same report.
    */
   readonly expiryEvents?: readonly string[];
 }
@@ -62,7 +65,10 @@ export const requestField = '$request';
  */
 export type CrashLoss = 'lost' | 'resent';
 
-/** The role of a server that can crash. */
+/**
+ * Adapts the role of a ready-made server to a model in which the server can crash and lose its
+ * connections.
+ */
 export function withEndingConnections(role: Role, connection: ConnectionTraits): Role {
   const { keys = [], withRestoring, resends, repeatsRequests } = connection;
   const restores = (context: never) =>
@@ -81,8 +87,8 @@ export function withEndingConnections(role: Role, connection: ConnectionTraits):
 }
 
 /**
- * Makes the function that adds its request to each reply. Only Redis answers in a later step, for a
- * blocked pop.
+ * Makes the function that stores in each reply the request that it answers. That is usually the
+ * request being handled; only Redis answers in a later step, for a blocking pop.
  */
 function addingRequests(connection: ConnectionTraits): NonNullable<ProcessPolicy['asSent']> {
   const { watchEvents = [], expiryEvents = [], resends } = connection;
@@ -111,8 +117,8 @@ export interface LostReply {
   readonly at: number;
   readonly loss: CrashLoss;
   /**
-   * Whether the client's {@link restoreWatches} has to be lost first, as it has for the event of a
-   * watch.
+   * Whether this loss is possible only if the client's {@link restoreWatches} request is lost
+   * first. That is the case for losing a watch event.
    */
   readonly endsWatches: boolean;
 }
@@ -134,7 +140,8 @@ export function lostReplies(
   if (event > reply) losses.push({ at: event, loss: 'lost', endsWatches: true });
   if (reply < 0) return losses;
   losses.push({ at: reply, loss: 'lost', endsWatches: false });
-  // If a request sets its watch again, the earlier watch has ended, and has sent no event.
+  // If the lost reply is to a request that sets a watch, resending the request replaces that watch.
+  // This is possible only if no watch event follows the reply.
   const endsWatches = setsWatch?.(requestOf(queue[reply]!) as never) === true;
   if (mayResend && repeatsRequests && !(endsWatches && event > reply))
     losses.push({ at: reply, loss: 'resent', endsWatches });
@@ -166,8 +173,8 @@ export function resendIndex([head]: readonly EventObject[]): number {
 }
 
 /**
- * A role without the rules that follow messages through a crash. `faultline run` and its logs have
- * none of them.
+ * A role without the rules for losing and resending messages in a server crash. `faultline run` and
+ * its logs don't use these rules.
  */
 export function withoutConnections(role: Role): Role {
   const { server } = role;

@@ -3,8 +3,8 @@ import { nearest } from './nearest.ts';
 import { isRecord } from './records.ts';
 
 /**
- * The values that a setting, a look or a request to a ready-made server accepts. Types aren't
- * checked when a spec is loaded.
+ * A runtime validator for a setting, a look or a request to a ready-made server. It is needed
+ * because specs are loaded without type checks.
  */
 export interface Shape {
   /** What to write, in words that follow "write": `a whole number from 1`. */
@@ -69,8 +69,8 @@ function where(says: string, fits: (value: unknown) => boolean): Shape {
 }
 
 /**
- * The values of any of these shapes. A mistake inside a record or a list wins over a value of
- * another kind.
+ * Accepts a value that has any of these shapes. If none fits, a mistake inside a record or a list
+ * is reported in preference to a mismatch of the whole value.
  */
 function either(...shapes: readonly Shape[]): Shape {
   const says = shapes.map((one) => one.says).join(', or ');

@@ -6,9 +6,9 @@ import { tagsUnder } from './monitor.ts';
 import type { Role, RoleRecord } from './role.ts';
 
 /**
- * The tags of an awaited process by which an accurate timer knows that no answer will come. They
- * count once one of the {@link misleadingFaults} has occurred: before that, a missing answer is a
- * bug.
+ * The tags in `givesUpOn` for a timer. An awaited process with such a tag won't answer, so an
+ * accurate timer may fire. The tags count only once one of the {@link misleadingFaults} has
+ * occurred: before that, a missing answer is a bug.
  *
  * @param timer - Its key in `awaits`.
  */

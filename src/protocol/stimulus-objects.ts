@@ -1,7 +1,7 @@
 /**
- * The objects in stimuli. Tables and traces know a stimulus by its data, its *name*. But the chart
- * gets the objects that the role has put into the event, if they are constants or parts of the
- * context.
+ * Preserves the identity of the objects in stimuli. Tables and traces identify a stimulus by a copy
+ * of its data, called its *name*. But the chart gets the original objects that the role has put
+ * into the event, if they are constants or parts of the context.
  */
 import type { EventObject } from 'xstate';
 import { areSameItems, isAlike } from './plain-data.ts';
@@ -17,12 +17,12 @@ import { noteConstants, noteOf } from './values/notes.ts';
  */
 const twinKey = '#twin';
 
-/** A stimulus with its name. */
+/** A stimulus, with the copy of its data (`name`) by which tables and traces identify it. */
 export interface NamedStimulus {
   /** The event as the role has listed it, with its original objects. */
   readonly event: EventObject;
   readonly name: EventObject;
-  /** The first stimulus with equal data, if that has other objects. */
+  /** The first stimulus with equal data, if that stimulus holds objects of a different identity. */
   readonly twinOf?: NamedStimulus;
 }
 
@@ -48,8 +48,8 @@ export class NamedStimuli {
   }
 
   /**
-   * The original event for a stimulus's name. Undefined if there is none, or if a copy of the name
-   * is equivalent.
+   * The original event for the copy that identifies a stimulus. Undefined if there is none, or if a
+   * chart couldn't tell the copy from the original.
    */
   eventOf(name: EventObject): EventObject | undefined {
     if (this.#byHash === undefined) return undefined;
@@ -96,8 +96,8 @@ function hasKnownObject(value: unknown): boolean {
 }
 
 /**
- * The outermost objects in a value that have notes, with `undefined` in the place of each other
- * object.
+ * The outermost objects in a value that belong to a state or are constants, with `undefined` in the
+ * place of each other object.
  */
 function knownObjectsIn(value: unknown): readonly unknown[] {
   if (!isObject(value)) return [];
@@ -121,8 +121,8 @@ function hashOf(value: unknown): number {
 }
 
 /**
- * Finds the constants in two lists of the same stimuli. They belong to the user, who may change
- * them after a check.
+ * Compares two listings of the same stimuli, and marks the objects that both share as constants.
+ * These objects belong to the user, who may change them after a check.
  */
 export function noteStimulusConstants(
   one: readonly EventObject[],
@@ -164,8 +164,8 @@ export function declaredNames(
 }
 
 /**
- * The event that a role lists, given one of {@link declaredNames}. Undefined if a copy of the name
- * is as good.
+ * The original event that a role lists, given its copy from {@link declaredNames}. Undefined if a
+ * chart couldn't tell the copy from the original.
  */
 export function declaredEvent(name: EventObject): EventObject | undefined {
   return originals.get(name);

@@ -76,8 +76,8 @@ export function compareTimes(one: unknown, other: unknown): number {
 }
 
 /**
- * Makes a function that copies data with other times. Each keeps its format, and parts without a
- * change stay the same objects.
+ * Makes a function that copies data and maps each timestamp in it with `retime`. Each timestamp
+ * keeps its format, and unchanged parts are shared with the original.
  */
 export function retiming(retime: Retime): <Data>(data: Data) => Data {
   return replacing((value, time) => {
@@ -109,7 +109,10 @@ function replacing(replace: (value: unknown, time: number) => unknown): <Data>(d
 const digits = /^\d{10}(\d{3})?$/;
 const isoText = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{3})?Z$/;
 
-/** The time that a value stands for, if it is near a date. */
+/**
+ * The time in milliseconds that a number, string or `Date` stands for. Undefined unless that time
+ * is close to `near`.
+ */
 export function timeOf(value: unknown, near = startTime): number | undefined {
   if (typeof value === 'number') {
     const ms = Math.round(1000 * value);

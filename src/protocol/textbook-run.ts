@@ -7,8 +7,8 @@ import { didYouMean } from './nearest.ts';
 
 /**
  * A well-known counterexample, told in a few scenes. A check shows it only if a replay of its steps
- * violates its property. For a mutation, that replay spares the check a long search. Otherwise, the
- * search must find a violation, too.
+ * violates its property. With a mutation, a successful replay replaces the search. Without a
+ * mutation, the search must find a violation too.
  *
  * @example
  * const blocked = {

@@ -1,24 +1,27 @@
 /**
- * The items that tie in a sorted reply of a ready-made server. They arrive in any order, and a
- * limit can cut off any of them.
+ * Describes the items with equal sort keys in a sorted reply of a ready-made server. These items
+ * can arrive in any order, and the request's limit can cut off any of them.
  */
 import type { EventObject } from 'xstate';
 
-/** The field in which a reply holds its ties. Labels and texts leave it out. */
+/**
+ * The field in which a sorted reply lists its items with equal sort keys. Labels and texts leave it
+ * out.
+ */
 export const tiesField = '$ties';
 
-/** Items of a list that are equal in its order. */
+/** A run of items with equal sort keys in a sorted list. */
 export interface Tie {
   /** The fields and indexes that lead from the message to the list. */
   readonly path: readonly (string | number)[];
   /** The index of the first item in the list. */
   readonly start: number;
-  /** How many of the items the list has. A limit has cut off the others. */
+  /** How many of the tied items are in the list. The request's limit has cut off the others. */
   readonly count: number;
   readonly items: readonly unknown[];
 }
 
-/** The ties in a list that has the first `length` items of `sorted`. */
+/** The runs of items with equal sort keys that reach into the first `length` items of `sorted`. */
 export function tiesIn<Item>(
   path: Tie['path'],
   sorted: readonly Item[],
@@ -37,12 +40,14 @@ export function tiesIn<Item>(
   return ties;
 }
 
-/** A reply with its ties, if it has any. */
+/** Attaches the runs of items with equal sort keys to a reply, if there are any. */
 export function withTies<Reply extends EventObject>(reply: Reply, ties: readonly Tie[]): Reply {
   return ties.length === 0 ? reply : { ...reply, [tiesField]: ties };
 }
 
-/** The ties of a message; undefined if it has none. */
+/**
+ * The runs of items with equal sort keys that are attached to a message. Undefined if it has none.
+ */
 export function tiesOf(message: object): readonly Tie[] | undefined {
   return (message as { readonly [tiesField]?: readonly Tie[] })[tiesField];
 }

@@ -1,4 +1,4 @@
-/** Which kinds of faults a model tries, so that a pass can say which it leaves out. */
+/** Lists the kinds of faults that a model doesn't allow, so that a passing result can name them. */
 import { allFaultKinds, budgetOf, faultKinds, limitOf, type FaultKind } from './faults.ts';
 import type { Model } from './model.ts';
 

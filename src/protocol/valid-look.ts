@@ -18,8 +18,9 @@ import type { ProcessId } from './role.ts';
 import { shape, type Shape } from './shape.ts';
 
 /**
- * Returns what can be drawn of a look, and `FL108` errors for the rest. Looks are computed from
- * states, often in files without types, so this is only known when a picture is drawn.
+ * Returns the valid fields of a look (a description of how to draw something), and `FL108` errors
+ * for the others. Looks are computed from states, often in files without types, so they can only be
+ * validated when a picture is drawn.
  *
  * @param where - Whose look it is, as the subject of a sentence.
  * @param ids - The processes that the look may name.
@@ -44,7 +45,10 @@ export const validLook: Validator<ProcessLook> = (where, declared, ids) => {
   };
 };
 
-/** Leaves out a resource that has a wrong field. */
+/**
+ * Validates the result of a protocol's `resource`. A resource with an invalid field is left out
+ * entirely.
+ */
 export const validResource: Validator<SharedResource | undefined> = (where, declared, ids) => {
   const errors = declared === undefined ? [] : errorsOf(where, declared, shapesFor(ids).resource);
   return {
@@ -53,7 +57,7 @@ export const validResource: Validator<SharedResource | undefined> = (where, decl
   };
 };
 
-/** Leaves out an outage that is no text. */
+/** Validates the result of a protocol's `outage`, and leaves it out unless it is a string. */
 export const validOutage: Validator<string | undefined> = (where, declared) => {
   const errors = declared === undefined ? [] : errorsOf(where, declared, shape.text);
   return { look: errors.length === 0 ? (declared as string | undefined) : undefined, errors };
@@ -77,14 +81,14 @@ export function withPrimitives({ dots, log, ...look }: ProcessLook): ProcessLook
   return { ...look, cells, fill: fillOf(look) };
 }
 
-/** The icon that sets a process apart from all others, if it has one. */
+/** The icon that marks an important state of a process, such as a leader's crown, if it has one. */
 export function fillOf({ fill, icon }: ProcessLook): ProcessLook['fill'] {
   return fill ?? lookFills.find((one) => one === icon);
 }
 
 /**
- * The `FL108` errors for the looks and sentences that are never used: those of no role, and
- * sentences that are no functions.
+ * The `FL108` errors for the entries of `looks` and `sentences` that can never be used: entries for
+ * unknown roles, and sentences that aren't functions.
  */
 export const unusedDeclarations = memoize((model: Model): readonly FaultlineError[] => [
   ...unknownRoles(model),
@@ -131,8 +135,8 @@ function errorsOf(where: string, value: unknown, expected: Shape): readonly Faul
 }
 
 /**
- * The cached shapes for each list of processes. The looks of every step of a run are checked, and
- * all steps have the same processes.
+ * The cached validators for each list of processes. The looks of every step of a run are validated,
+ * and all steps have the same processes.
  */
 const knownShapes = new Map<string, ReturnType<typeof makeShapes>>();
 

@@ -66,7 +66,10 @@ export interface MonitorView {
   /** Whether an active state has this tag. */
   hasTag(tag: string): boolean;
   readonly context: Readonly<Record<string, unknown>>;
-  /** Changes if a step leaves the states tagged `hot` and enters one again. @internal */
+  /**
+   * A bit that flips when a single step leaves the states tagged `hot` and enters one again.
+   * @internal
+   */
   readonly phase?: 0 | 1;
 }
 
@@ -171,8 +174,8 @@ export type ViewOf<Roles extends RoleRecord | RolesFunction> = View<
 >;
 
 /**
- * The labels of several steps, in which `*` stands for any text: `drop ping*`. Of several labels in
- * a list, any may match.
+ * The labels of several steps, in which `*` stands for any text: `drop ping*`. A step that is given
+ * as a list of labels may match any of them.
  */
 export type SituationSteps = readonly (string | readonly string[])[];
 

@@ -121,8 +121,8 @@ function makeTimerGuard(name: string): (original: () => unknown) => () => unknow
 }
 
 /**
- * The globals that {@link refuseTakenClocks} has put in place. Unless a program replaces them, a
- * step needn't install its own.
+ * The replacements for globals that {@link refuseTakenClocks} has installed permanently. While they
+ * are still in place, a step needn't install its own.
  */
 let taken: { readonly random: unknown; readonly Date: unknown } | undefined;
 
@@ -164,7 +164,9 @@ export function clocksStandStill(): boolean {
   return stoppedNow !== undefined;
 }
 
-/** Notes something outside the model that always returns the same in the current run. */
+/**
+ * Records that the current step has read a clock or another outside source, and got a fixed value.
+ */
 export function noteFixedSource(name: string): void {
   stoppedNow?.add(name);
 }
@@ -178,8 +180,8 @@ type Globals = Readonly<Record<string, unknown>>;
 let standIns: { readonly values: Globals; readonly removers: (() => void)[] } | undefined;
 
 /**
- * Defines missing globals for runs in which clocks stand still. Elsewhere, they read as before, so
- * no other program takes this one for a browser, for example. Node's own `localStorage`,
+ * Defines missing globals for runs in which clocks stand still. Outside these runs the globals stay
+ * missing, so that other code doesn't mistake Node for a browser. Node's own `localStorage`,
  * `sessionStorage` and `navigator` count as missing, because they differ from those of a browser.
  *
  * Defining them would take longer than a step. So they stay until the program next waits, or a run
@@ -233,8 +235,9 @@ const start = 1_767_225_600_000;
 let draws = 0;
 
 /**
- * The number of draws in a step that get the same random number. A step that draws more is probably
- * looking for another number, such as that of a free place on a board.
+ * How many calls of `Math.random()` in one step return the same number. A step that calls it more
+ * often is probably retrying until it gets a different one, for example to find a free square on a
+ * board.
  */
 const equalDraws = 100;
 
@@ -247,7 +250,7 @@ function nextRandom(): number {
 let standing = { time: start, random: 0.5 };
 
 /**
- * Runs a part of a step with the clock at a date, or with a random number.
+ * Runs a part of a step with a chosen value for the stopped clock or for `Math.random()`.
  *
  * @returns The value, and what the part has read.
  */
@@ -368,7 +371,8 @@ export function wrapDateNow(): void {
 }
 
 /**
- * Whether {@link refuseTakenClocks} was called, so that a saved clock behaves as `Date.now()` does.
+ * Whether {@link refuseTakenClocks} was called, so that a saved reference to `Date.now` is
+ * intercepted like a direct call.
  */
 export function areClocksTaken(): boolean {
   return taken !== undefined;
@@ -378,7 +382,8 @@ export function areClocksTaken(): boolean {
 let shownTime: number | undefined;
 
 /**
- * Runs a step in which `Date.now()` and `new Date()` give this time. Without one, they are refused.
+ * Runs a step in which `Date.now()` and `new Date()` return this time. If `time` is undefined, they
+ * throw.
  */
 export function atTime<Value>(time: number | undefined, run: () => Value): Value {
   const outer = showTime(time);
@@ -390,8 +395,8 @@ export function atTime<Value>(time: number | undefined, run: () => Value): Value
 }
 
 /**
- * The start of {@link atTime}, for a caller that can't afford a closure. Pass the result to
- * {@link restoreTime}.
+ * The first half of {@link atTime}, for a caller that can't afford a closure: sets the time that
+ * the step reads. Pass the result to {@link restoreTime}.
  */
 export function showTime(time: number | undefined): number | undefined {
   const outer = shownTime;
@@ -399,12 +404,14 @@ export function showTime(time: number | undefined): number | undefined {
   return outer;
 }
 
-/** Ends {@link showTime}. */
+/** Restores the time that was set before {@link showTime}. */
 export function restoreTime(outer: number | undefined): void {
   shownTime = outer;
 }
 
-/** Whether a use reads the clock that {@link atTime} sets. */
+/**
+ * Whether an intercepted call is `Date.now()` or `new Date()`, whose result {@link atTime} can set.
+ */
 export function readsDate({ name }: Use): boolean {
   return name === 'Date.now()' || name === 'new Date()';
 }
@@ -429,7 +436,7 @@ const refuseValues = refusal('crypto.getRandomValues()', 'clock', (values: unkno
 
 let areRareClocksWrapped = false;
 
-/** Undoes each call of {@link refuseInSteps} by which the rare clocks were wrapped. */
+/** The functions that restore the globals that {@link wrapRareClocks} has wrapped. */
 let unwrapRareClocks: (() => void)[] = [];
 
 /**
@@ -522,7 +529,10 @@ function refuseNodeSources(): void {
   updateImports();
 }
 
-/** Lets `import { randomBytes }` see the function that its module has now. */
+/**
+ * Updates the named imports of Node's modules, so that `import { randomBytes }` sees the replaced
+ * function.
+ */
 function updateImports(): void {
   const { process } = globalThis as unknown as Runtime;
   const modules = process?.getBuiltinModule?.('node:module');

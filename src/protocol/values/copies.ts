@@ -20,7 +20,10 @@ export interface Copies {
   set(original: object, copy: object): unknown;
 }
 
-/** The frozen copy of a record without objects, such as most events. Undefined for other values. */
+/**
+ * A frozen copy of a record whose fields are all primitive, as in most events. Undefined for other
+ * values.
+ */
 export function flatCopy(value: unknown): object | undefined {
   if (!isObject(value) || Object.getPrototypeOf(value) !== Object.prototype) return undefined;
   for (const key in value) if (isObject(value[key]) || key === '__proto__') return undefined;

@@ -25,7 +25,10 @@ export function deepFreeze(value: unknown): void {
   membersOf(value).forEach(deepFreeze);
 }
 
-/** The objects that are never frozen: see `LentObjects`. */
+/**
+ * The user's objects that must never be frozen, because the user may still write to them: see
+ * `LentObjects`.
+ */
 export const leftWritable = new WeakSet<object>();
 
 /**
@@ -60,7 +63,10 @@ export function freezeCollection<Value extends Collection>(value: Value): Value 
   return Object.freeze(value);
 }
 
-/** What each collection held when it was frozen. Undefined until there is one. */
+/**
+ * The contents of each Map, Set or Date at the time when it was frozen. Undefined until the first
+ * one is frozen.
+ */
 let contents: WeakMap<object, readonly unknown[]> | undefined;
 
 function contentOf(collection: Collection): readonly unknown[] {
@@ -106,8 +112,8 @@ function collectionsInFrozen(object: object): readonly Collection[] {
 }
 
 /**
- * Whether {@link freezeCollection} has replaced the methods of a collection. It can't if the author
- * has frozen it.
+ * Whether {@link freezeCollection} has replaced the mutating methods of a collection. They can't be
+ * replaced if the user has already called `Object.freeze` on it.
  */
 export function isProtected(value: Collection): boolean {
   return Object.hasOwn(value, isDate(value) ? 'setTime' : 'clear');

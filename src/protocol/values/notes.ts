@@ -9,8 +9,8 @@ import { isObject } from '../records.ts';
 export class ValueNote {
   readonly object: object;
   /**
-   * The id of the table in which `number` is valid. 0 if the object, or one inside it, can still
-   * change.
+   * The id of the `ValueTable` in which `number` identifies this object's data. 0 if the object, or
+   * one inside it, can still change.
    */
   table = 0;
   number = 0;
@@ -64,17 +64,20 @@ class Noted extends Given {
 }
 
 /**
- * The notes that can't be stored on their objects: those of constants, and of objects that were
- * frozen before they got a note.
+ * The `ValueNote`s that can't be stored in a private field of their objects: those of constants,
+ * and of objects that were already frozen.
  */
 const detached = new WeakMap<object, ValueNote>();
 
-/** The note of an object, if it has one. */
+/** The cached facts about an object, if it has any. */
 export function noteOf(object: object): ValueNote | undefined {
   return Noted.noteOf(object) ?? detached.get(object);
 }
 
-/** Gives an object its first note. Call this before freezing it. */
+/**
+ * Attaches an empty {@link ValueNote} to an object that has none. Call this before freezing the
+ * object.
+ */
 export function addNote(object: object): ValueNote {
   const note = new ValueNote(object);
   if (Object.isExtensible(object)) new Noted(note);
@@ -107,7 +110,10 @@ export function hasUnknownField(event: object): boolean {
   return false;
 }
 
-/** A frozen copy of a value that shares the objects that pass a test with the original. */
+/**
+ * A frozen deep copy of a value, except that the objects for which `isShared` is true are reused
+ * and not copied.
+ */
 export function sharingCopy<Value>(value: Value, isShared: (object: object) => boolean): Value {
   const copies = new Map<object, object>();
   return frozenCopy(value, {
@@ -157,8 +163,8 @@ export function noteConstants(
 }
 
 /**
- * Finds the outermost objects that two lists have in the same places, unless they have been visited
- * now or are constants.
+ * Finds the outermost objects that are at the same position in both lists. Skips known constants,
+ * and objects that this traversal has already visited.
  */
 function addCommon(
   lefts: readonly unknown[],
@@ -179,7 +185,9 @@ function addCommon(
   }
 }
 
-/** The note of any value. Undefined for simple values, and for those that are no data. */
+/**
+ * Like {@link noteOf}, for any value. Undefined for primitives, and for values that aren't data.
+ */
 export function noteOfValue(value: unknown): ValueNote | undefined {
   return isObject(value) ? noteOf(value) : undefined;
 }
@@ -188,7 +196,7 @@ function visitValue(value: unknown, now: number): void {
   const note = noteOfValue(value);
   if (note !== undefined && note.number !== 0) visit(note, now);
   else if (isObject(value)) {
-    // A process's input has no number of its own, but objects inside it may have one.
+    // A process's input isn't in the value table itself, but objects inside it may be.
     if (!membersOf(value).some(isObject)) {
       if (note !== undefined) note.visit = now;
     } else

@@ -52,8 +52,8 @@ export function objectsIn(value: unknown, found = new Set<object>()): ReadonlySe
 }
 
 /**
- * Whether a value is an object of a class, or a list with holes or other keys. Actors are none: a
- * program starts those itself.
+ * Whether a value is an object of a class, or a list with holes or other keys. XState actors don't
+ * count, because the program starts them itself.
  */
 export function isInstance(value: object): boolean {
   if (Array.isArray(value)) return Reflect.ownKeys(value).length !== value.length + 1;

@@ -2,8 +2,9 @@ import { Kind } from './tuples.ts';
 import type { ValueTable } from './value-table.ts';
 
 /**
- * Makes frozen objects from numbers, for code that only reads data. Values with the same number are
- * one object, so a context costs only the objects that the recent ones didn't have.
+ * Builds frozen objects from their numbers in a `ValueTable`, for code that only reads data. Values
+ * with the same number share one object, so building a context allocates only the parts that recent
+ * contexts didn't have.
  */
 export class SharedValues {
   readonly #table: ValueTable;
@@ -21,8 +22,8 @@ export class SharedValues {
   };
 
   /**
-   * Forgets all objects if there are more than a limit, and returns whether it has. Later ones
-   * differ from them for `===`.
+   * Empties the cache if it has more than `objectsMax` objects, and returns whether it did. Objects
+   * built afterward are not `===` to earlier ones.
    */
   trim(objectsMax: number): boolean {
     if (this.#objects.size <= objectsMax) return false;

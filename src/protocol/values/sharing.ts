@@ -18,11 +18,14 @@ type Build = (number: number, valueOf: (part: number) => unknown) => unknown;
  *
  * The objects are met depth first, and each visit has a *place*, counted from 0. An object that is
  * a constant or has been met before is described by two integers: its place, and the place of its
- * first visit or the complement of the constant's index. What is inside it is skipped. Most forms
- * have no such pairs.
+ * first visit or the complement of the constant's index. What is inside it is skipped. Most values
+ * need no such pairs. The data together with these pairs is called a *form*.
  */
 export class Sharing {
-  /** For each index that {@link meetNew} has given, what the caller has stored. At first, 0. */
+  /**
+   * A number that the caller stores for each object, at the index that {@link meetNew} returned.
+   * Initially 0.
+   */
   readonly numbers: number[] = [];
   readonly #tuples: Tuples;
   readonly #build: Build;
@@ -32,22 +35,23 @@ export class Sharing {
   #start = 0;
   #pairs: number[] = [];
   /**
-   * The objects without notes in the present traversal, and their places. While a form is rebuilt,
-   * all its objects.
+   * The objects of the current traversal that have no `ValueNote`, and their positions in the
+   * traversal. During {@link rebuild}, all objects built so far.
    */
   #objects: unknown[] = [];
   readonly #places: number[] = [];
   #indices: Map<unknown, number> | undefined;
   /**
-   * The form that {@link rebuild} is working on, if it has shared objects or constants. `#pair` is
-   * the index of its next pair, and `#pairPlace` the place that this pair describes.
+   * The encoded values that {@link rebuild} is working on, if they contain shared objects or
+   * constants. `#pair` is the index of the entry for the next such object, and `#pairPlace` is that
+   * object's position in the traversal.
    */
   #form: number | undefined;
   #pair = 0;
   #pairPlace = -1;
   /**
-   * Some objects that were rebuilt, by a hash of their numbers. No object occurs twice in any of
-   * them.
+   * A cache of recently rebuilt objects, by a hash of their numbers. It holds only trees, in which
+   * no object occurs twice.
    */
   readonly #recent = new Array<ValueNote | undefined>(recentCount).fill(undefined);
   readonly #recentNumbers = new Int32Array(recentCount);
@@ -65,7 +69,7 @@ export class Sharing {
     this.#indices = undefined;
   }
 
-  /** Visits an object that has a note, and all objects in it. */
+  /** Visits an object that already has a `ValueNote`, and all objects in it. */
   meetNoted(note: ValueNote): void {
     const start = this.#start;
     const place = visits.count++ - start;
@@ -79,8 +83,8 @@ export class Sharing {
   }
 
   /**
-   * Visits an object without a note, and returns its index in {@link numbers}. If it is new, its
-   * parts must be visited next.
+   * Visits an object without a `ValueNote`, and returns its index in {@link numbers}. On the first
+   * visit, the caller must visit the object's parts next.
    */
   meetNew(object: object): number {
     const place = visits.count++ - this.#start;
@@ -112,7 +116,10 @@ export class Sharing {
     return tuples.close(Kind.sharing, 0);
   }
 
-  /** Whether a form has the place of a constant. */
+  /**
+   * Whether the values behind a result of {@link formOf} contain a constant: an object from outside
+   * the chart's state.
+   */
   hasConstants(form: number): boolean {
     const tuples = this.#tuples;
     if (this.#constants.length === 0 || tuples.kindOf(form) !== Kind.sharing) return false;
@@ -123,8 +130,8 @@ export class Sharing {
   }
 
   /**
-   * Makes the values that a form describes. Consecutive states have mostly equal parts, so recently
-   * built objects are reused.
+   * Builds the values that a result of {@link formOf} stands for. Consecutive states have mostly
+   * equal parts, so recently built objects are reused.
    */
   rebuild(form: number, list: number): readonly unknown[] {
     this.#form = form === list ? undefined : form;
@@ -134,7 +141,10 @@ export class Sharing {
     return this.#tuples.partsOf(list).map(this.#valueOf);
   }
 
-  /** The value for the next place of the form that is being rebuilt. */
+  /**
+   * Builds or reuses the value with this number, for the next position in the traversal of
+   * {@link rebuild}.
+   */
   readonly #valueOf = (number: number): unknown => {
     if (number < 0) return this.#tuples.simpleValue(number);
     const objects = this.#objects;
@@ -162,8 +172,9 @@ export class Sharing {
   };
 
   /**
-   * Reuses a cached object and its parts for the next places. Returns false if one of them is
-   * already in use, or if the form needs another object there.
+   * Tries to reuse a cached object, with everything in it, as the next object of {@link rebuild}.
+   * Returns false if one of these objects already occurs in the result, or if the result needs a
+   * shared object or a constant in their place.
    */
   #takes(note: ValueNote): boolean {
     const objects = this.#objects;

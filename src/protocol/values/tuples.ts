@@ -27,8 +27,8 @@ export const Kind = {
    */
   variant: 9,
   /**
-   * A constant in the data for a property. Its parts are its data, and the object itself as a
-   * simple value.
+   * An object from outside the chart's state, in the data that a property reads. Its parts are its
+   * data, and the object itself as a simple value, which preserves its identity.
    */
   constant: 10,
 } as const;
@@ -52,8 +52,8 @@ const kindMask = 15;
 const traitMask = 496;
 const lengthShift = 9;
 /**
- * A tuple starts with its length, traits and kind in one cell, and its canonical number in the
- * next.
+ * The cells in a tuple's header. The first holds its length, traits and kind. The second holds the
+ * number of the first tuple with the same data in any order.
  */
 const headLength = 2;
 /** Integers of up to this magnitude aren't stored, but encoded directly in their value numbers. */
@@ -82,7 +82,7 @@ export class Tuples {
   height = 0;
   #cells = new Int32Array(1024);
   #used = 1;
-  /** The position behind the last result of {@link close}. */
+  /** The position right after the tuple that {@link close} returned last. */
   #afterLast = 1;
   /** An open-addressing table of the numbers of tuples. */
   #slots = new Int32Array(256);
@@ -102,7 +102,7 @@ export class Tuples {
     return this.#used;
   }
 
-  /** The number of a value that is only equal to itself, such as a text. */
+  /** The number that identifies a value without parts, such as a string. */
   simple(value: unknown): number {
     let key = value;
     if (typeof value === 'number') {
@@ -123,7 +123,7 @@ export class Tuples {
     return this.#simpleValues.filter((value) => typeof value === 'string');
   }
 
-  /** The value of a negative number. */
+  /** The value without parts, such as a string, that a negative number identifies. */
   simpleValue(number: number): unknown {
     const code = ~number;
     return (code & 1) === 0 ? (code >> 1) - inlineMax : this.#simpleValues[code >> 1];
@@ -138,7 +138,10 @@ export class Tuples {
     this.#stack[this.height++] = part;
   }
 
-  /** Takes the parts from a height on off the stack, and returns the number of their tuple. */
+  /**
+   * Pops the parts from index `from` upward off the stack, and returns the number of the tuple that
+   * they form.
+   */
   close(kind: Kind, from: number): number {
     const head = ((this.height - from) << lengthShift) | kind;
     // First try the position right after the last result. A tuple is usually stored right after its
@@ -157,7 +160,10 @@ export class Tuples {
     return number;
   }
 
-  /** Whether a tuple has a head, and the parts that are on the stack from a height on. */
+  /**
+   * Whether a stored tuple has this header, and the same parts as the stack has from index `from`
+   * upward.
+   */
   #matches(tuple: number, head: number, from: number): boolean {
     const cells = this.#cells;
     if ((cells[tuple]! & ~traitMask) !== head) return false;

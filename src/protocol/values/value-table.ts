@@ -55,12 +55,15 @@ let tableCount = 0;
 export class ValueTable {
   readonly tuples = new Tuples();
   readonly #id = (tableCount += 1);
-  /** Whether the values of the last form were plain data that {@link rebuild} can replace. */
+  /**
+   * Whether the values in the last call of {@link formOf} were plain data, which {@link rebuild}
+   * can reproduce.
+   */
   wasRebuildable = false;
   readonly #sharing = new Sharing(this.tuples, (number, valueOf) => this.build(number, valueOf));
-  /** The first object with each opaque number. */
+  /** For each number of a value that isn't plain data, the first object that got this number. */
   readonly #opaque = new Map<number, unknown>();
-  /** The notes of the objects in the values that are being numbered or built, as a stack. */
+  /** A stack of the `ValueNote`s of the objects that are being numbered or built. */
   readonly #notes: ValueNote[] = [];
   /**
    * The items of the lists that are being built, as a stack. A slice of it has no spare capacity,
@@ -70,7 +73,7 @@ export class ValueTable {
   readonly #recentKeys = new Array<{ keys: readonly string[]; number: number } | undefined>(
     recentKeysCount,
   ).fill(undefined);
-  /** The number of visited values that can still change. */
+  /** Counts the visited values that can still change, so that their numbers must not be cached. */
   #changeable = 0;
   #source: Source = { where: () => 'a value' };
   #root: unknown;
@@ -101,17 +104,17 @@ export class ValueTable {
   }
 
   /**
-   * The number of a list of values that is the same only if no program can distinguish them. It
-   * also depends on which objects in them are the same, and which are constants. New objects aren't
-   * frozen, as most are dropped at once.
+   * The *form* of a list of values: a number that two lists share only if no program can
+   * distinguish them. Besides the data, it depends on which objects in them are the same, and which
+   * are constants. New objects aren't frozen, as most are dropped at once.
    *
    * @throws FaultlineError as {@link numberOf}.
    */
   formOf(values: readonly unknown[], source: Source): number {
     const form = this.#formOf(values, source);
     if (!this.#hasFrozen) return form;
-    // Some objects got their notes during the traversal, so it may not have recognized their second
-    // visits.
+    // Traverse again: some objects got their `ValueNote` only during the first traversal, which may
+    // therefore have missed that they occur twice.
     for (const value of values) this.numberOf(value, source);
     return this.#formOf(values, source);
   }
@@ -131,7 +134,10 @@ export class ValueTable {
     return sharing.formOf(tuples.close(Kind.list, 0));
   }
 
-  /** The list of values behind a form or a variant of it. */
+  /**
+   * The number of the plain list of values in a result of {@link formOf}, without the information
+   * on object identity.
+   */
   listOf(form: number): number {
     let list = form;
     while (this.tuples.kindOf(list) !== Kind.list) list = this.tuples.partOf(list, 0);
@@ -139,14 +145,17 @@ export class ValueTable {
   }
 
   /**
-   * Frozen objects with a form, or a variant of it. No program can distinguish them from those that
-   * were numbered.
+   * Builds frozen values from a result of {@link formOf}, or from a variant of one. No program can
+   * distinguish them from the original values.
    */
   rebuild(form: number): readonly unknown[] {
     return this.#sharing.rebuild(this.#withoutVariant(form), this.listOf(form));
   }
 
-  /** Whether the values of a form, or of a variant of it, contain a constant. */
+  /**
+   * Whether the values behind a result of {@link formOf} contain a constant: an object from outside
+   * the chart's state.
+   */
   hasConstants(form: number): boolean {
     return this.#sharing.hasConstants(this.#withoutVariant(form));
   }
@@ -178,7 +187,10 @@ export class ValueTable {
     return kind >= Kind.set ? freezeCollection(object as Collection) : Object.freeze(object);
   }
 
-  /** The value of a part. If it has a note, that is left on the stack. */
+  /**
+   * Builds the value of one part of a tuple, and pushes the value's `ValueNote`, if any, onto
+   * `#notes`.
+   */
   #partWith(part: number, valueOf: (part: number) => unknown): unknown {
     if (part < 0) return this.tuples.simpleValue(part);
     const value = valueOf(part);
@@ -291,7 +303,9 @@ export class ValueTable {
     return isData ? this.tuples.simple(value) : this.#numberOfOther(value);
   }
 
-  /** The number of a value, which is frozen. If it has a note, that is left on the stack. */
+  /**
+   * Freezes a value and returns its number. Pushes the value's `ValueNote`, if any, onto `#notes`.
+   */
   #number(value: unknown, depth: number): number {
     if (typeof value !== 'object' || value === null) return this.#numberOfSimple(value);
     const note = noteOf(value);
@@ -321,7 +335,10 @@ export class ValueTable {
     return number;
   }
 
-  /** The number of an object of a kind, given how to number its parts. */
+  /**
+   * Numbers the parts of an object with the method that `way` selects, and returns the number of
+   * the whole object.
+   */
   #close(object: object, kind: Kind, depth: number, way: Way): number {
     const { tuples } = this;
     const from = tuples.height;
@@ -360,7 +377,10 @@ export class ValueTable {
     if (isNewDate && isDate(collection)) this.#opaque.set(number, structuredClone(collection));
   }
 
-  /** The number of a value that is no plain data, if the source accepts it. */
+  /**
+   * The number of a value that isn't plain data, such as a function. Throws unless the current
+   * `Source` accepts such values.
+   */
   #numberOfOther(value: unknown): number {
     const { tuples } = this;
     const { classes, keepsFunctions, where } = this.#source;
@@ -383,7 +403,7 @@ export class ValueTable {
   }
 }
 
-/** Takes the notes from an index on off a stack. */
+/** Pops the items from index `first` upward off a stack, and returns them. */
 function takeFrom(notes: ValueNote[], first: number): readonly ValueNote[] {
   const taken = notes.length === first ? noParts : notes.slice(first);
   while (notes.length > first) notes.pop();
