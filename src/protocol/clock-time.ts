@@ -20,7 +20,7 @@ export function sinceStart(time: number): number | undefined {
 
 /**
  * Whether a number of milliseconds looks like a reading of the real clock: a date from 2023
- * to 2036. The range ends before 2^31 seconds, which code often uses as a constant.
+ * to 2036. The range ends before 2^31 seconds.
  */
 export function isRealDate(time: number): boolean {
   return time > 1.7e12 && time < 2.1e12;

@@ -18,7 +18,10 @@ interface StoredStep extends Omit<TraceFileStep, 'action'> {
   readonly action: Action | EarlierDrift;
 }
 
-/** Adds each earlier drift to the next tick, because now clocks drift while time passes. */
+/**
+ * Merges each drift step of an old trace file into the next tick, because in the current format a
+ * drift is part of a tick.
+ */
 export function withDriftInTicks(steps: readonly StoredStep[]): readonly TraceFileStep[] {
   let drift: Record<string, 1 | -1> = {};
   let before: readonly Change[] = [];
@@ -53,8 +56,8 @@ function isSameField(one: Change, other: Change): boolean {
 }
 
 /**
- * The model as earlier versions counted its clock errors: a wrong start was free, and clocks could
- * share an error.
+ * The model with the rules for clock errors that old traces assume: a clock that starts wrong uses
+ * no fault budget, and several clocks can share one error.
  */
 export function withEarlierClockErrors(model: Model): Model {
   return { ...model, hasFreeOffsets: true, ticksPerError: 1 };

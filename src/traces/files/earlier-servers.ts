@@ -27,13 +27,13 @@ const versions: readonly ServerVersion[] = [
 const currentStamp = versions.length + 1;
 
 /**
- * The version of the rules that a trace or a link of a model records. Undefined without servers and
- * sessions.
+ * The version number of the rules for ready-made servers and sessions, to store in a trace or link.
+ * Undefined if the model has neither.
  */
 export function rulesStampOf({ processes }: Model): number | undefined {
   const affected = processes.find(followsServerRules);
-  // The models of `faultline run` and of logs have no connections. That isn't a version of the
-  // rules, so they record none.
+  // The models of `faultline run` and of logs leave out connections. No version number describes
+  // that, so none is stored.
   if (affected === undefined || (affected.revivesSessions && !affected.rules)) return undefined;
   return affected.rules === undefined ? currentStamp : versions.indexOf(affected.rules) + 1;
 }
@@ -114,8 +114,8 @@ export function withServerVersion(protocol: Protocol, rules: ServerVersion): Pro
 }
 
 /**
- * A warning if a model has earlier versions of servers, because a check may no longer find its
- * runs.
+ * A warning if a model uses an old version of the ready-made servers, because a check with the
+ * current version may not find the same runs.
  */
 export function earlierServerNotes({ processes }: Model): readonly string[] {
   const earlier = processes.filter(

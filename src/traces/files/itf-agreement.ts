@@ -175,7 +175,7 @@ function processDifferences(says: ItfValue, actual: ProcessRecord): readonly Itf
       case 'paused':
         return differences(value, actual.paused ?? false, where);
       case 'ahead':
-        // `ahead` isn't compared: it follows from the other data, and older traces count it
+        // Skip `ahead`, which is derived from the other data, and which older traces compute
         // differently.
         return [];
       case 'alive':
@@ -251,7 +251,7 @@ function isSame(says: ItfValue, actual: unknown): boolean {
     case 'option':
       return special.some === undefined ? (actual ?? null) === null : isSame(special.some, actual);
     case 'unknown':
-      // A value that the other tool couldn't write matches everything.
+      // A value that the other tool couldn't serialize matches any value.
       return true;
     case 'map':
     case undefined: {

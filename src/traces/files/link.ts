@@ -20,11 +20,13 @@ export interface Link {
   /** The index of the initial state. */
   readonly initial: number;
   /**
-   * For each step, the index of its action among the enabled ones, or minus the ticks of a stretch
-   * of time.
+   * For each step, the index of its action among the enabled ones. A negative number -n means that
+   * n ticks pass.
    */
   readonly choices: readonly number[];
-  /** The length of a tick in milliseconds, if the run divides the declared tick. */
+  /**
+   * The length of a tick in milliseconds, if the run uses shorter ticks than the protocol declares.
+   */
   readonly tick?: number | undefined;
   /** If the model has a ready-made server or a session: the version of the rules for them. */
   readonly serverRules?: number | undefined;
@@ -235,7 +237,7 @@ export interface Settings {
   readonly budgets: Readonly<Partial<Record<(typeof linkedValues)[number]['name'], number>>>;
   /**
    * Partitions in addition to those that the protocol declares: for each, the ids of the processes
-   * on one side. Those that the model doesn't have are ignored.
+   * on one side. Unknown ids are ignored.
    */
   readonly walls?: readonly (readonly string[])[] | undefined;
   /** The name of a mutation. Undefined for the correct protocol. */
@@ -320,7 +322,7 @@ export function legacySettings(protocol: Protocol, settings: Settings): Settings
 }
 
 /**
- * Finds the shortest settings for a model.
+ * Finds the settings that describe a model with the shortest link.
  *
  * @returns `isExact` is false if no settings describe the model, for example because its network
  *   has another order. The settings then use the protocol's network, faults and time.
@@ -367,7 +369,8 @@ function makes(settings: Settings, model: Model): boolean {
 /** A text that is the same for models with the same choices. */
 export function choicesKey(model: Model): string {
   const { parameters, network, faults, time } = withDeclaredTick(model);
-  // The horizon is left out, because a default horizon follows from the other choices.
+  // Leave out `time.horizon`, the limit on ticks, because its default follows from the other
+  // choices.
   return JSON.stringify([
     parameters,
     network,
@@ -449,7 +452,10 @@ export function unreadStep(hash: string): string | undefined {
   return `${what} is ${quoted(steps[place] as string)}, which is not a step. The rest of the link cannot be read.`;
 }
 
-/** Whether a text is the index of an action, or a stretch of time. */
+/**
+ * Whether a text encodes a step of a link: the index of an action, or a negative number for ticks
+ * that pass.
+ */
 function isStep(part: string): boolean {
   return isIndex(part) || /^-[1-9a-z][0-9a-z]{0,7}$/.test(part);
 }

@@ -43,8 +43,8 @@ export function upToViolation(
 }
 
 /**
- * Whether a property is `alwaysReachable`, and the search for its goal from the end of a trace
- * gives up.
+ * Whether an `alwaysReachable` property is undecided at the end of a trace, because the search for
+ * its goal from there reaches a limit.
  */
 export function isTrapUnproven(trace: Trace, name: string): boolean {
   const property = trace.model.protocol.properties[name];

@@ -25,8 +25,8 @@ import type { TraceProperty } from '../simulation/explain-trace.ts';
 /** The options for replaying a trace of another tool. */
 export interface ReplayItfOptions extends ModelChoices {
   /**
-   * The maximum number of hidden steps between two states of the trace, 1 by default. Two states
-   * can always be the same state of the model.
+   * The maximum number of extra steps that the model may take between two states of the trace, 1 by
+   * default. Two consecutive states of the trace may also match the same state of the model.
    */
   readonly hiddenSteps?: number | undefined;
 }
@@ -143,7 +143,7 @@ interface Wanted {
   readonly agreements: readonly (readonly Agreement[])[];
   /** The index in `agreements` of the state that follows the last one. */
   readonly loop: number | undefined;
-  /** The maximum number of hidden steps between two states. */
+  /** The maximum number of extra steps of the model between two states of the trace. */
   readonly hiddenSteps: number;
 }
 
@@ -162,7 +162,10 @@ interface Stop {
   readonly by: { readonly from: Stop; readonly action: Action } | undefined;
   /** The number of steps from the initial state. */
   readonly steps: number;
-  /** The number of hidden steps: between two states of the trace, all but the first. */
+  /**
+   * The number of steps on the path that the trace doesn't show. Between two states of the trace,
+   * each step after the first counts.
+   */
   readonly hidden: number;
   /** The match for the previous state of the trace. Undefined for its first state. */
   readonly before: Stop | undefined;

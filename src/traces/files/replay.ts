@@ -45,9 +45,9 @@ interface Path {
 /**
  * Replays a trace file with the current version of the protocol. It uses the file's parameters,
  * mutation, network and faults, and takes each step first in the compiled system and then with
- * XState's public `transition`. Ready-made servers follow the version in `serverRules`. Without it,
- * each earlier version is tried. It also accepts clocks that start wrong beyond the fault budgets,
- * as earlier versions did.
+ * XState's public `transition`. Ready-made servers follow the version in `serverRules`. If the file
+ * lacks that field, each earlier version is tried. It also accepts clocks that start wrong beyond
+ * the fault budgets, as earlier versions did.
  *
  * @param given - Read by `traceFromJson`.
  * @returns The trace. It still violates or witnesses the property of the file. If the file has no
@@ -223,8 +223,8 @@ function take(
 }
 
 /**
- * The words of a label in any order. Its fields follow the keys of a message, which a formatter may
- * have sorted.
+ * The words of a label, for a comparison that ignores their order. A label lists a message's fields
+ * in key order, which a code formatter may have changed.
  */
 function wordsOf(label: string): string {
   return label
@@ -234,8 +234,8 @@ function wordsOf(label: string): string {
 }
 
 /**
- * Removes changes of `ahead`, which follows from the other data. Some traces of format version 1
- * count it differently.
+ * Removes the changes of `ahead`, which is derived from the other data. Some traces of format
+ * version 1 compute it differently.
  */
 function comparable(changes: readonly Change[]): readonly Change[] {
   return changes

@@ -1,6 +1,6 @@
 /**
- * Turns a protocol's textbook run into a verified trace, which a check can show in place of its own
- * counterexample.
+ * Turns a well-known counterexample that a protocol declares (a textbook run) into a verified
+ * trace, which a check can show in place of its own counterexample.
  */
 import type { Trace } from '../../engine/verdict/trace.ts';
 import { FaultlineError } from '../../base/errors.ts';
@@ -20,8 +20,8 @@ type RunStart = Pick<Trace, 'model' | 'initial'>;
 
 /**
  * The first textbook run that violates a property in a model. Undefined if there is none. If the
- * protocol's sequel needs other parameters to show the damage, and the protocol has a longer run
- * with these, this returns the longer run.
+ * protocol's `freePlay.sequel` needs other parameter values to show the damage, and a longer
+ * textbook run exists for those values, the longer run is returned.
  *
  * @param onMisfit - Called for each run that the model's faults or timing rule out.
  */
@@ -54,8 +54,9 @@ export function firstFittingRun(
 }
 
 /**
- * The model of a trace, with the parameters that the protocol needs to continue it until the damage
- * shows. Undefined if the model has them already, or if they are invalid.
+ * The model of a trace, with the parameter values that `freePlay.sequel` needs to continue the
+ * trace until the damage is visible. Undefined if the model already has these values, or if they
+ * are invalid.
  */
 function modelOfSequel(trace: Trace): Model | undefined {
   const { protocol, parameters: own, mutation, network, faults, time } = trace.model;

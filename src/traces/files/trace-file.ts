@@ -112,8 +112,8 @@ export function traceToJson(trace: Trace, about: AboutTrace): TraceFile {
 }
 
 /**
- * {@link traceToJson} for a trace that is explained already, or has no property. It doesn't run the
- * model.
+ * Like {@link traceToJson}, but doesn't run the model. Use it if you already have the trace's
+ * explanation, or if the trace has no property.
  */
 export function traceFileOf(
   trace: Trace,
@@ -357,7 +357,7 @@ function stepWith(step: TraceFileStep, change: (value: unknown) => unknown): Tra
   const action = change(jsonData(step.action)) as TraceFileStep['action'];
   const changes = all(step.changes, (one): Change => {
     if (!('before' in one)) return one;
-    // Without a value, the key is missing on this side.
+    // An undefined `before` or `after` means that the key is absent there, so it isn't encoded.
     const [before, after] = [one.before, one.after].map((value) =>
       value === undefined ? undefined : change(value),
     );
@@ -399,8 +399,8 @@ function all<Item>(items: readonly Item[], change: (item: Item) => unknown): rea
 }
 
 /**
- * Whether a file is an earlier result for the same protocol, which a new trace may replace. A file
- * with another content or with added fields is the user's.
+ * Whether an existing file is a trace that Faultline saved for the same protocol, so that a new
+ * trace may overwrite it. A file with other content, or with added fields, belongs to the user.
  */
 export function isEarlierTrace(text: string, next: TraceFile): boolean {
   try {

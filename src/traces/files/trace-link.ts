@@ -143,8 +143,8 @@ export function openLink(given: Protocol, link: Link): OpenedLink {
 }
 
 /**
- * The protocol without the declarations that spare processes from a fault. In links from before
- * such a declaration, an added fault could hit any process.
+ * The protocol without its faults of `max: 0`, which only limit the processes that an added fault
+ * can affect. Old links assume that an added fault can affect any process.
  */
 function withoutSparing(protocol: Protocol): Protocol {
   return { ...protocol, faultsFor: (parameters) => withoutUnused(protocol.faultsFor(parameters)) };
@@ -178,8 +178,8 @@ function withoutStamp(protocol: Protocol, link: Link, opened: OpenedLink): Opene
 }
 
 /**
- * Opens a link to a run that first reads the clock after a long wait, where no probe finds the
- * read.
+ * Opens a link with clocks turned on. This is needed if the run first reads the clock after a long
+ * wait, so that the short test for clock reads has missed it.
  */
 function withMissedClocks(
   protocol: Protocol,
@@ -194,8 +194,8 @@ function withMissedClocks(
 }
 
 /**
- * Opens a link that was made when the fault budgets allowed more clock errors. These shift the
- * indices of its start and its steps.
+ * Opens an old link that assumes more clock errors than the fault budgets allow now. The extra
+ * errors change the indices of initial states and steps.
  */
 function withEarlierDrift(
   protocol: Protocol,
@@ -215,8 +215,8 @@ function withEarlierDrift(
 }
 
 /**
- * Opens a link that was made when the lab had a default horizon. An idle state at the horizon had
- * no tick among its steps.
+ * Opens an old link that assumes a default limit on ticks. At that limit, an idle state had no tick
+ * among its actions, which changes their indices.
  */
 function upToHorizon(protocol: Protocol, link: Link, opened: OpenedLink): OpenedLink | undefined {
   if (selectedNode(opened.session).stepper.model.clocks === undefined) return undefined;
@@ -232,7 +232,7 @@ function withoutGivingUp(role: Role): Role {
   return role.givesUpOn === undefined ? role : { ...role, givesUpOn: undefined };
 }
 
-/** Opens a link whose steps only an earlier version of a ready-made server takes. */
+/** Opens a link whose steps are only possible with an earlier version of a ready-made server. */
 function onEarlierServers(link: Link, opened: OpenedLink): OpenedLink | undefined {
   return withEarlierServers(selectedNode(opened.session).stepper.model)
     .flatMap((protocol) => [protocol, withChangedRoles(protocol, withoutSuspicion)])
@@ -242,7 +242,8 @@ function onEarlierServers(link: Link, opened: OpenedLink): OpenedLink | undefine
 
 /**
  * Opens a link that was made before the roles of its protocol had `suspectsPaused`, `givesUpOn`, or
- * connections that keep their order. They all shift the indices of its steps.
+ * connections that keep their order. Each of these features changes the indices of the link's
+ * steps.
  */
 function withEarlierRoles(
   protocol: Protocol,

@@ -143,7 +143,10 @@ const cutStep = z.object({
 
 const driftedBy = z.union([z.literal(1), z.literal(-1)]);
 
-/** The faults and repairs that only name their process. The compiler reports a new one. */
+/**
+ * The actions for faults and repairs whose only field is a process. If a new one is added, the
+ * compiler reports that it is missing here.
+ */
 const plainProcessKinds = { pause: 'pause', resume: 'resume' } as const satisfies Record<
   Exclude<FaultKindOn<'process'> | RepairKind, 'crash' | 'restart' | 'amnesia' | 'drift' | 'heal'>,
   string

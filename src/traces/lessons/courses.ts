@@ -122,7 +122,7 @@ export const pitfalls: readonly string[] = [
 ];
 
 /**
- * The ids of the lessons on the path through the subject, each once: the opening, the courses, and
+ * The ids of the lessons in the recommended order, each once: the opening story, the courses, and
  * the pitfalls.
  */
 export const learningPath: readonly string[] = [

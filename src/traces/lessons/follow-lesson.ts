@@ -51,7 +51,7 @@ export function followLesson(protocol: Protocol, lesson: Lesson): readonly Follo
   });
 }
 
-/** An ending of a comparison, with its run. */
+/** One of the two alternative endings that a lesson stage shows side by side, with its run. */
 export interface FollowedEnding
   extends Omit<ComparedEnding, 'looks'>, Pick<StageComparison, 'shows'> {
   readonly looks: NonNullable<Lesson['looks']>;
@@ -62,7 +62,7 @@ export interface FollowedEnding
 }
 
 /**
- * Takes the steps of each ending that a stage compares.
+ * Runs the two alternative endings that a lesson stage shows side by side.
  *
  * @throws FaultlineError `FL505` if a step isn't enabled, or the protocol doesn't have the
  *   property.
@@ -88,7 +88,10 @@ export function followEndings(
   });
 }
 
-/** The model of a stage, with the changes of a refutation or an ending. */
+/**
+ * The model of a lesson stage, with the size, parameters and mutation that one of its example runs
+ * overrides.
+ */
 export function applyModelChanges(
   model: StageStart['model'],
   changes: ModelChanges,
@@ -112,8 +115,8 @@ function scriptPlayer(protocol: Protocol): (script: Script<string>) => readonly 
 }
 
 /**
- * Makes a function that tells whether some steps complete a task of a lesson, or did when they were
- * saved.
+ * Makes a function that tells whether a student's steps reach the goal of a task, or its
+ * `formerGoal`.
  *
  * @returns A function of the index of the stage and the labels of the steps from the initial state
  *   on.
@@ -220,7 +223,10 @@ export function stageStart(lesson: Lesson, stage: number): StageStart {
   return { model: { size, parameters, mutation, faults }, steps, cycleStart };
 }
 
-/** The length of the run if the learner follows a lesson from a stage on, until it starts again. */
+/**
+ * The number of steps that the run will have if the learner follows the lesson from this stage
+ * until the next stage that restarts the protocol.
+ */
 export function stepsPlanned(lesson: Lesson, stage: number): number {
   const again = lesson.stages.findIndex((one, index) => index > stage && startsAgain(one));
   const last = (again < 0 ? lesson.stages.length : again) - 1;

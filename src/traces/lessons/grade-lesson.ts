@@ -35,8 +35,8 @@ export interface StageGrade {
 type Exercise = DoStage | AskStage | ForeseeStage | SetsStage;
 
 /**
- * Makes a function that grades the work of a student in a lesson. It takes the saved steps of each
- * task again. Stories are not graded.
+ * Makes a function that grades the work of a student in a lesson. It replays the saved steps of
+ * each task. Stories are not graded.
  */
 export function lessonGrader(
   protocol: Protocol,

@@ -7,8 +7,8 @@ type LessonLooks = Pick<Lesson, 'looks'> & Partial<Pick<Lesson, 'stages'>>;
  * How the processes look after a step in a lesson. The fields that the lesson gives replace those
  * of the protocol.
  *
- * @param stage - The index of the stage. The `looks` of the last stage up to it that has any
- *   replace those of the lesson.
+ * @param stage - The index of the stage. If this stage or an earlier one declares `looks`, the
+ *   latest of these replace the lesson's.
  */
 export function looksInLesson(lesson: LessonLooks | undefined, step: Step, stage = 0): StateLooks {
   const processes = { ...step.looks.processes };

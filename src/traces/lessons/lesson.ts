@@ -19,7 +19,10 @@ export interface Moment<SeenView = View> {
 /** Whether the learner has reached the goal of a stage. */
 export interface Goal<SeenView = View> {
   (moment: Moment<SeenView>): boolean;
-  /** The property to violate or, for a `reachable` one, to make true. Hints lead there. */
+  /**
+   * The property that the learner must violate or, if it is a `reachable` property, make true.
+   * Hints guide the learner toward that.
+   */
   readonly property?: string;
 }
 
@@ -60,14 +63,15 @@ interface AnyStage {
    */
   readonly because: string;
   /**
-   * Messages that the picture shows although a story neither delivers nor loses them, or although a
-   * task or a question is solved without them, such as those that are too slow:
-   * `appendEntries* server1 → *`. None by default.
+   * Labels of messages to keep in the picture, such as a slow one: `appendEntries* server1 → *`. By
+   * default, the picture hides the messages that a story neither delivers nor loses, and those that
+   * a task or question doesn't need.
    */
   readonly keeps?: readonly string[];
   /**
-   * In a lesson with a `diagram`, the step, from 1, that is picked until the learner picks another.
-   * By default, the latest. With 0, nothing is shaded until then.
+   * In a lesson with a `diagram`, the number of the step (from 1) that is selected until the
+   * learner selects another. By default, the latest step. With 0, nothing is selected or shaded at
+   * first.
    */
   readonly picks?: number;
   /**
@@ -86,8 +90,8 @@ interface AnyStage {
    */
   readonly comparison?: StageComparison;
   /**
-   * The panes of the lab that are shown from this stage on, in addition to earlier ones. Those of
-   * `foresee` don't stay.
+   * The panes of the lab to show from this stage on, in addition to earlier ones. The panes of a
+   * `foresee` stage are shown only during that stage.
    */
   readonly panes?: readonly LessonPaneName[];
 }
@@ -149,11 +153,14 @@ export type LessonPaneName =
 export interface TellStage<SeenView = View> extends AnyStage {
   readonly kind: 'tell';
   /**
-   * What happens after `say`. Without any, the learner only looks at the state in which the stage
-   * starts.
+   * The parts of the story that follow the opening text `say`. If there are none, the learner only
+   * looks at the state in which the stage starts.
    */
   readonly parts: readonly StoryPart[];
-  /** What is true at the end, but not before the first part. Tests verify it. */
+  /**
+   * A condition that is true at the end of the story, but not before its first part. Tests verify
+   * this.
+   */
   readonly goal: Goal<SeenView>;
 }
 
@@ -166,7 +173,10 @@ export interface StoryPart {
    * `deliver vote* server2 → server1`.
    */
   readonly steps: readonly string[];
-  /** Replaces the `picks` of the stage during this part. */
+  /**
+   * The step to select in the diagram during this part of the story, in place of the stage's
+   * `picks`.
+   */
   readonly picks?: number;
   /**
    * What a user, who is not part of the protocol, has asked of a process. The picture shows it
@@ -239,7 +249,8 @@ export interface Refutation extends ModelChanges {
   readonly says: string;
   /**
    * A message that is in flight at the end, and that no step delivers because its receiver ignores
-   * it: `requestVote* server2 → server3`. The picture lets it bounce off, with the reason.
+   * it: `requestVote* server2 → server3`. The picture shows the message bouncing off the receiver,
+   * with the reason.
    */
   readonly ignored?: { readonly message: string; readonly reason: string };
   /** The labels of the steps, from the initial state on. */
@@ -329,7 +340,7 @@ export interface EventLook {
  * it.
  */
 interface LessonLook<SeenView> extends Omit<ProcessLook, 'state'> {
-  /** The line below its name, such as the items of a shopping list. */
+  /** The line of text below the process's name, such as the items of a shopping list. */
   readonly state?: (view: SeenView) => string;
   /** The fields that depend on the state, such as the balance of a bank. */
   readonly look?: (view: SeenView) => ProcessLook;
@@ -397,7 +408,8 @@ export function compareLessons(one: Sortable, other: Sortable): number {
 /**
  * The goal of reaching a state.
  *
- * @param name - The property that the state is about. Hints lead there.
+ * @param name - The property that the state is about. Hints use it to guide the learner to that
+ *   state.
  */
 export function reaches<SeenView = View>(
   name: string,

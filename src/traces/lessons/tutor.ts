@@ -56,9 +56,9 @@ const beyondStatesMax = 300;
  * Searches for a shortest solution of a task from the learner's state. If there is none, it goes
  * back along the learner's moves to the last state that has one.
  *
- * Only a complete search shows that the goal is out of reach. If the search is cut off, the way is
- * made of the moves of the author's solution. It may then be longer than necessary, or start in an
- * earlier state.
+ * Only a complete search shows that the goal is out of reach. If the search is cut off, the
+ * suggestion is made of the moves of the author's solution. It may then be longer than necessary,
+ * or start in an earlier state.
  *
  * With unbounded terms or clocks, no search would end. So it stays within the `constraint` of the
  * protocol, if the author's solution does. Only if that fails, a short search looks beyond it.
@@ -99,7 +99,7 @@ export function leavesBounds(stepper: ModelStepper, from: Int32Array, to: Int32A
   }
 }
 
-/** Whether no move of the author's solution leaves the bounds. */
+/** Whether every move of the author's solution stays within the protocol's `constraint`. */
 function staysInBounds(task: TutoredTask, stepper: ModelStepper): boolean {
   if (constraintOf(stepper.model) === undefined) return true;
   const { path } = selectedNode(follow(begin(stepper), { steps: solutionLabels(task) }).session);
@@ -145,7 +145,7 @@ type Outcome = Node | 'none' | 'cut off';
 /** Returns the successors that a search tries after a node. */
 type Moves = (node: Node) => readonly Node[];
 
-/** The fields of a {@link Moment} that the state doesn't determine. */
+/** The fields of a {@link Moment} that depend on the path to a state, and not only on the state. */
 const pathFields = ['steps', 'violated', 'wereViolated', 'isAgain'] as const;
 type PathField = (typeof pathFields)[number];
 
@@ -168,10 +168,10 @@ class TaskSearch {
   readonly #dead = new Set<string>();
   /** Whether an action has thrown an error, so that the states after it are unknown. */
   #hasThrown = false;
-  /** Whether a search has left out a move because it leaves the bounds. */
+  /** Whether a search has skipped a move because it violates the protocol's `constraint`. */
   hasMetBounds = false;
 
-  /** @param isBounded - Whether to leave out the moves that leave the bounds. */
+  /** @param isBounded - Whether to leave out the moves that violate the protocol's `constraint`. */
   constructor(task: TutoredTask, stepper: ModelStepper, isBounded: boolean) {
     this.#stepper = stepper;
     this.#stage = task.lesson.stages[task.stage] as DoStage;
@@ -192,8 +192,8 @@ class TaskSearch {
   }
 
   /**
-   * Tries the moves of the author's solution in their order. Any may be left out if the learner has
-   * left that solution.
+   * Tries the moves of the author's solution in their order. If the learner has departed from that
+   * solution, any of the moves may be skipped.
    */
   authorsWay(start: Node): Node | undefined {
     const made = pathTo(start).slice(1);
@@ -336,7 +336,10 @@ function isTrueOrThrows(test: () => unknown): boolean {
   }
 }
 
-/** A moment that asks for a field of the path only when the goal reads it. */
+/**
+ * A {@link Moment} whose path-dependent fields, such as `steps`, are computed only when the goal
+ * reads them.
+ */
 function lazyMoment(view: Moment['view'], read: (field: PathField) => unknown): Moment {
   const moment = { view } as Moment;
   for (const field of pathFields) {

@@ -67,7 +67,8 @@ function extraFields(data: unknown, other: unknown, path: string): readonly stri
 }
 
 /**
- * The explanation after a process with log rules sends a message that its chart has just emitted.
+ * Extends an explanation of the log by a logged message that the sender's chart has just emitted.
+ * For senders with log rules.
  */
 export function sendByChart(
   model: Model,
@@ -86,8 +87,8 @@ export function sendByChart(
 }
 
 /**
- * Takes back the messages that the chart of a process has emitted, and that the process has not
- * sent.
+ * Removes from the network the messages that a process's chart has emitted, but that the real
+ * process hasn't logged as sent.
  */
 export function withoutUnsent(
   explanation: Explanation,
@@ -156,8 +157,8 @@ function sortKeys(_: string, value: unknown): unknown {
 }
 
 /**
- * Puts a logged message in flight. Its key comes from the logged form, so that the logged receipt
- * finds it. Its content is the form that the chart understands.
+ * Puts a logged message in flight. It is keyed by its form in the log, so that the later `received`
+ * event matches it, but its content is the form that the chart understands.
  */
 function withInFlight(
   model: Model,

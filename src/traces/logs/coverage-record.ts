@@ -14,7 +14,7 @@ import { startedStep } from '../../engine/reference/reference-steps.ts';
 import type { System } from '../../engine/system/system.ts';
 import type { FollowedStep } from './explanation.ts';
 
-/** Where the states and transitions of a protocol can be visited, apart from a check. */
+/** The sources of coverage data other than a model check. */
 export const coverageSources = ['tests', 'runs', 'production'] as const;
 
 /** One of {@link coverageSources}. */
@@ -100,8 +100,8 @@ export class VisitedParts {
   }
 
   /**
-   * A local state without the context keys that only the chart for logs has, so that it equals the
-   * state of a check.
+   * A local state without the context keys that log rules add to the chart, so that it can be
+   * compared with the states of a check.
    */
   #withoutLogKeys({ id, logRules }: ProcessDeclaration, state: LocalState): LocalState {
     if (logRules?.chart === undefined) return state;

@@ -41,14 +41,14 @@ import {
 import { LogNetwork } from './log-network.ts';
 
 /**
- * Finds the steps of a model that explain an event of a log, after an explanation of those before
- * it.
+ * Finds the steps of a model that explain the next event of a log, given a behavior that explains
+ * the earlier events.
  *
  * It takes the steps of {@link Reference}, which `check` explores too.
  */
 export class EventExplainer {
   readonly model: Model;
-  /** An explanation of no events. */
+  /** The explanation of the empty log, from which all others start. */
   readonly first: Explanation;
   readonly network: LogNetwork;
   readonly #names: TimerNames;
@@ -106,7 +106,7 @@ export class EventExplainer {
     return [...new Set(labels)];
   }
 
-  /** Whether the log leaves out such steps of a process. */
+  /** Whether the log omits a process's events of this kind. */
   isHidden(id: ProcessId, kind: OptionalKind | 'answer'): boolean {
     return this.#unlogged.has(kind) || this.#silent.has(id);
   }
@@ -128,8 +128,8 @@ export class EventExplainer {
   }
 
   /**
-   * A state as properties see it. A process that reads the clock when it starts, and hasn't logged
-   * its start, starts now.
+   * A state as properties see it. If a process reads the clock when it starts but hasn't logged its
+   * start yet, it is shown as if it started now.
    */
   #view(state: ReferenceState): View {
     const { loggedNowMax: loggedNow } = state;
@@ -236,7 +236,7 @@ export class EventExplainer {
     steps: readonly FollowedStep[],
   ): Pick<Explanation, 'violated' | 'violatedNow'> {
     const found = steps.flatMap((step) => this.#violatedIn(step.after, step.before));
-    // What is missing in the log counts for the next event.
+    // Violations in steps that the log omits are reported with the next logged event.
     const sinceEvent = missing.length === 0 ? found : [...violatedNow, ...found];
     const isNew = found.some((name) => !violated.includes(name));
     return {
@@ -245,7 +245,10 @@ export class EventExplainer {
     };
   }
 
-  /** The explanation if a process that has done nothing yet has started with another input. */
+  /**
+   * Revises an explanation so that a process that hasn't acted yet starts with another of its
+   * inputs.
+   */
   #withInput(explanation: Explanation, id: ProcessId, choice: number): Explanation | undefined {
     const { state, started, inputs } = explanation;
     const process = processIn(state, id);
@@ -255,7 +258,8 @@ export class EventExplainer {
     const first = this.#startOf(state, process, inputs[index] ?? 0).step;
     const { step } = this.#startOf(state, process, choice);
     const [sent, sentNow] = [first, step].map((one) => JSON.stringify(emissionsOf(one)));
-    // The log has what it emits at its start, so that decides.
+    // The log already shows what the process emitted at its start, so the other input must emit the
+    // same.
     if (started.has(id) && sent !== sentNow) return undefined;
     const next = this.#withStart(state, process, step);
     return next && { ...explanation, state: next, inputs: inputs.with(index, choice) };
@@ -267,8 +271,8 @@ export class EventExplainer {
   }
 
   /**
-   * The state if a process had started with another step. Undefined if what it has sent has
-   * arrived.
+   * The state with a process's first step replaced by another one. Undefined if a message from the
+   * original first step is no longer in flight.
    */
   #withStart(
     state: ReferenceState,
@@ -282,7 +286,10 @@ export class EventExplainer {
     return emitAll(this.model, { state: { ...state, inFlight }, process, step });
   }
 
-  /** The explanations of an event with a fault that the simplest one does without. */
+  /**
+   * Further explanations of an event, each with a fault that the simplest explanation doesn't need,
+   * such as a duplicated message.
+   */
   #withFaults(explanation: Explanation, event: LoggedEvent): readonly Explanation[] {
     const { process: id } = event;
     const { loss, duplication } = this.model.network;
@@ -338,9 +345,9 @@ export class EventExplainer {
   }
 
   /**
-   * Whether the log rules of a process apply now. They don't if a timer or stimulus was assumed
-   * whose messages are still to come: otherwise, any number of elections could have left no trace
-   * in a log.
+   * Whether the log rules of a process apply now. They are suspended after an unlogged timeout or
+   * stimulus was assumed, until the log shows the messages of that step. Otherwise, any number of
+   * elections could be assumed without evidence in the log.
    */
   #hasRules({ state, missing, owed }: Explanation, id: ProcessId): boolean {
     const { declaration, wake } = processIn(state, id);
@@ -351,8 +358,8 @@ export class EventExplainer {
   }
 
   /**
-   * The explanation when a process starts its next step. With log rules, it has omitted what it has
-   * not sent by now.
+   * Prepares an explanation for the next step of a process. With log rules, any message that its
+   * chart has emitted but that isn't logged by now counts as never sent.
    */
   #beforeStep(explanation: Explanation, id: ProcessId): Explanation {
     return this.#hasRules(explanation, id) ? withoutUnsent(explanation, id) : explanation;
@@ -477,7 +484,8 @@ export class EventExplainer {
     // Without a transition for it, a chart ignores an event, and the model has no action for it.
     if (event === undefined || !this.#handles(explanation.state, process, event))
       return { ...explanation, before: explanation.state, steps: [] };
-    // With log rules, a step takes any event, so its type is checked here.
+    // With log rules, the model accepts any event as a stimulus, so check here that the role
+    // declares its type.
     const isPossible =
       logRules === undefined ||
       event.type === nonceType ||
@@ -499,8 +507,8 @@ export class EventExplainer {
       this.#needsTimes ||= readsClock;
       return step.taken;
     } catch (error) {
-      // A chart need not work for a choice that isn't possible here. If it is possible, its step
-      // throws again.
+      // The chart may throw for a stimulus that the role doesn't offer in this state. If the role
+      // does offer it, the real step throws the error again.
       if (process.declaration.chooseStimuli === undefined) throw error;
       return true;
     }
@@ -512,15 +520,16 @@ export class EventExplainer {
     const { wake } = process;
     const now = { ...explanation, started: new Set([...started, id]) };
     if (!started.has(id) && wake === undefined) {
-      // Otherwise, a step that is assumed before the start could send messages that the log doesn't
-      // have.
+      // Don't assume unlogged steps before a process's start if they send messages that the log
+      // should have shown.
       if (explanation.missing.length > 0 && this.#unsettled(explanation, id).length > 0) {
         return `${id} can't act before it starts.`;
       }
       const choice = inputs[state.processes.indexOf(process)] ?? 0;
       const { step, readsClock } = this.#startOf(state, process, choice);
       this.#needsTimes ||= readsClock;
-      // Only now is it known when the process has started.
+      // The start time of the process is only known now, so redo its first step if that reads the
+      // clock.
       const next = (readsClock ? this.#withStart(state, process, step) : undefined) ?? state;
       const first = new Map([...owed, [id, emissionsOf(step)]]);
       return { ...now, state: next, before: state, steps: [], owed: first };
@@ -533,7 +542,7 @@ export class EventExplainer {
 
   #crashed(explanation: Explanation, id: ProcessId): Explanation | string {
     const process = processIn(explanation.state, id);
-    // It crashed again, before it could log that it had started.
+    // The process crashed again before it could log its restart.
     if (process.wake !== undefined) {
       return { ...explanation, before: explanation.state, steps: [] };
     }
@@ -542,7 +551,10 @@ export class EventExplainer {
     return crashed ?? `${id} can't crash in this protocol.`;
   }
 
-  /** Explains an emission, if necessary after the steps that it implies. */
+  /**
+   * Explains a logged message or observation, if necessary by first taking the unlogged steps that
+   * it implies.
+   */
   #emittedOrImplied(
     explanation: Explanation,
     process: ReferenceProcess,
@@ -573,7 +585,8 @@ export class EventExplainer {
     if (!this.#hasRules(explanation, id)) return '';
     const { state } = explanation;
     const process = processIn(state, id);
-    // A request that the chart ignores is not among the missing steps, but can have a reply.
+    // The log may omit the receipt of a request that the chart ignores. No step is assumed for such
+    // a request, but the log rules may still allow a reply to it.
     const informed = (this.isHidden(id, 'received') ? state.inFlight : [])
       .filter(({ from, to }) => from === data.to && to === id)
       .map(({ from, message }) => ({ ...message, from }))
@@ -592,7 +605,7 @@ export class EventExplainer {
       const allowed = this.#allowedByRules(explanation, id, data);
       if (typeof allowed !== 'string') return allowed;
       if (allowed !== '') return `${id} may not send ${emissionText(data)} here. ${allowed}`;
-      // The fields matter only if the rest is the same.
+      // Show the fields of the messages in the error only if type and receiver match.
       const isAlike = owed.some((one) => emissionText(one) === emissionText(data));
       const textOf = (one: EventData) => emissionText(one, isAlike);
       const logged = this.#unsettled(explanation, id);
@@ -623,7 +636,7 @@ export class EventExplainer {
     });
   }
 
-  /** Whether an event receives a message that its sender has still to log. */
+  /** Whether an event is the receipt of a message that its sender hasn't logged yet. */
   isOwed({ owed, state, unsent }: Explanation, event: LoggedEvent): boolean {
     if (event.kind !== 'received') return false;
     const { from, ...message } = event.message;
@@ -638,7 +651,10 @@ export class EventExplainer {
     );
   }
 
-  /** An emission that a process should have logged. */
+  /**
+   * The messages and observations that a process's chart has emitted, and that the log should show
+   * but hasn't yet.
+   */
   #unsettled({ owed }: Explanation, id: ProcessId): readonly EventData[] {
     return (owed.get(id) ?? []).filter((event) => {
       return !this.isHidden(id, 'to' in event ? 'sent' : 'observed');

@@ -22,28 +22,34 @@ export interface Explanation {
   readonly state: ReferenceState;
   /** The state before the last event. */
   readonly before: ReferenceState;
-  /** The emissions of each process that are not logged yet. */
+  /**
+   * For each process, the messages and observations that its chart has emitted and that the log
+   * hasn't shown yet.
+   */
   readonly owed: ReadonlyMap<ProcessId, readonly EventData[]>;
   /** The messages in flight that processes with log rules have not logged yet, and may omit. */
   readonly unsent: readonly ReferenceMessage[];
-  /** The last receipts of each process with log rules, since its start. */
+  /** For each process with log rules, the last messages that it has received since it started. */
   readonly receipts: ReadonlyMap<ProcessId, readonly OpenReceipt[]>;
   readonly uncheckedFields: UncheckedFields;
   /** The processes that have started. */
   readonly started: ReadonlySet<ProcessId>;
   /** The state of each crashed process before its crash. */
   readonly beforeCrash: ReadonlyMap<ProcessId, ReferenceProcess>;
-  /** The steps of the last event, after those that are missing in the log. */
+  /** The steps that explain the last event, preceded by the unlogged steps assumed before it. */
   readonly steps: readonly FollowedStep[];
-  /** The steps since the last event. */
+  /** The unlogged steps that are assumed since the last event. */
   readonly missing: readonly FollowedStep[];
-  /** The number of steps and faults that it assumes to be missing in the log. */
+  /**
+   * The number of steps and faults that this explanation assumes although the log doesn't show
+   * them.
+   */
   readonly unlogged: number;
   /** The safety properties that a step on the way has violated. */
   readonly violated: readonly string[];
   /**
-   * Those that the steps of the last event have violated, or those before it that are missing in
-   * the log.
+   * The safety properties violated by the steps of the last event, or by the unlogged steps just
+   * before it.
    */
   readonly violatedNow: readonly string[];
   /** The index of each process's input. */
@@ -52,16 +58,16 @@ export interface Explanation {
   readonly path: Path | undefined;
 }
 
-/** A receipt, with the type and receiver of each reply so far. */
+/** A received message, with the type and receiver of each reply to it so far. */
 export interface OpenReceipt extends LoggedReceipt {
   readonly replies: readonly string[];
 }
 
 /** The fields of messages that log rules have not compared, as paths such as `appended.index`. */
 export interface UncheckedFields {
-  /** The log has them, but the protocol doesn't. */
+  /** The fields that logged messages have, but the protocol's messages don't. */
   readonly ignored: readonly string[];
-  /** The protocol has them, but the log doesn't. */
+  /** The fields that the protocol's messages have, but logged messages don't. */
   readonly assumed: readonly string[];
 }
 
@@ -75,8 +81,8 @@ export interface Path {
 }
 
 /**
- * The explanation when the clocks show the time of an event. Steps that the log leaves out have
- * that of the event before.
+ * Sets the clocks of an explanation to the time of a logged event. Unlogged steps keep the time of
+ * the previous event.
  */
 export function atTimeOf({ now }: LoggedEvent, explanation: Explanation): Explanation {
   if (typeof now !== 'number') return explanation;

@@ -35,7 +35,10 @@ export interface Unexplained {
  * log.
  */
 const unloggedMax = 10;
-/** Like {@link unloggedMax}, for when earlier events are explained again. */
+/**
+ * The limit on assumed unlogged steps when earlier events are explained again. Compare
+ * {@link unloggedMax}.
+ */
 const unloggedAgainMax = 3;
 /** The maximum number of explanations that are followed at the same time. */
 const explanationsMax = 64;
@@ -137,7 +140,7 @@ export class LogFollower {
     return actionsOf(this.steps);
   }
 
-  /** The same with their states. @internal */
+  /** All steps so far with their states, if `keepsPath` is set. @internal */
   get steps(): readonly FollowedStep[] {
     const parts: (readonly FollowedStep[])[] = [];
     for (let part = this.#best.path; part !== undefined; part = part.before) parts.push(part.steps);
@@ -234,8 +237,7 @@ export class LogFollower {
   }
 
   /**
-   * Whether an event receives a message that its sender can still send, because the sender logs
-   * what it sends.
+   * Whether an event is the receipt of a message whose sending may still appear later in the log.
    */
   #isEarly(event: LoggedEvent): boolean {
     if (event.kind !== 'received') return false;
@@ -270,8 +272,8 @@ export class LogFollower {
   }
 
   /**
-   * Explains an event as if it had happened before the last ones of other processes, without a
-   * violation. Returns whether that is possible.
+   * Tries to explain an event without a violation by moving it before the latest events of other
+   * processes. Returns whether that worked.
    */
   #takeEarlier(event: LoggedEvent): boolean {
     const { length } = this.#recent;
@@ -326,9 +328,9 @@ export class LogFollower {
   }
 
   /**
-   * The names of the safety properties that the steps of the last event violate, or earlier ones
-   * that it has explained in another way. Another explanation without a violation would have been
-   * preferred.
+   * The names of the safety properties violated by the steps of the last event, or by earlier steps
+   * that were revised to explain it. An explanation without a violation is preferred if one is
+   * found.
    */
   violations(): readonly string[] {
     return this.#violations;

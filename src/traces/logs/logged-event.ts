@@ -102,9 +102,9 @@ export function modelForLogs(protocol: Protocol, choices: ModelChoices = {}): Mo
       one.server ? { ...one, server: { ...one.server, withRestarts: undefined } } : one,
     ),
   };
-  // A property that an uncounted fault of the protocol excuses is left out, because a log needn't
-  // show that fault. A fault that the protocol doesn't have only excuses a violation if the log
-  // shows it.
+  // Skip a property if its `unlessFault` names an uncounted fault that the protocol allows, because
+  // a log needn't show that fault. A fault that the protocol doesn't allow excuses a violation only
+  // if the log shows it.
   const judged = Object.entries(model.properties).filter(([, one]) =>
     uncountedExcuses(real, one).every((kind) => mostOf(declared, kind) === 0),
   );

@@ -36,8 +36,8 @@ export interface CallInterval {
 }
 
 /**
- * The calls that a `linearizable` monitor hears along a trace, in the order of their starts, up to
- * the violation.
+ * The calls that a `linearizable` monitor observes along a trace, in the order of their starts, up
+ * to the violation.
  *
  * @param name - The name of a property.
  * @returns Nothing for any other property.

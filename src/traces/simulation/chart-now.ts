@@ -31,7 +31,7 @@ interface Charted {
   readonly state: StateRecord;
   readonly path: readonly { readonly state: StateRecord }[];
   readonly parts: readonly PartTaken[];
-  /** The parts that each enabled action would go through. */
+  /** For each enabled action, the states and transitions of a chart that it would use. */
   readonly nextParts: readonly (readonly PartTaken[])[];
   readonly visited: readonly ReadonlySet<string>[];
 }

@@ -20,7 +20,7 @@ import type { PropertyKind } from '../../protocol/property.ts';
 export interface TraceExplanation {
   /** For a refinement, the steps of the abstract protocol. */
   readonly abstract?: AbstractTrace | undefined;
-  /** The calls that a `linearizable` monitor has heard. */
+  /** The calls that a `linearizable` monitor has observed. */
   readonly calls?: readonly CallInterval[];
   /** The data that the property has read at the end of the trace. Trace files don't store it. */
   readonly reads?: readonly DataRead[];
@@ -36,7 +36,10 @@ export interface TraceExplanation {
   readonly roundStart?: number;
   /** For a mutation, where the correct protocol would first have acted differently. */
   readonly mistake?: Mistake | undefined;
-  /** If the trace is one of the protocol's textbook runs, its title and its scenes. */
+  /**
+   * If the trace is one of the well-known counterexamples in the protocol's `textbookRuns`, its
+   * title and its scenes.
+   */
   readonly told?: ToldRun | undefined;
 }
 
@@ -44,8 +47,8 @@ export interface TraceExplanation {
 const retracedMax = 2000;
 
 /**
- * Looks are only evaluated for traces of up to this many steps, because a look may read the whole
- * run in each step.
+ * The protocol's `looks` functions are only evaluated for traces of up to this many steps, because
+ * they may read the whole run at each step.
  */
 const lookedMax = 300;
 
@@ -55,8 +58,8 @@ const lookedMax = 300;
  * @param property - The property that the trace violates or witnesses, if any.
  */
 export function explainTrace(trace: Trace, property: TraceProperty | undefined): TraceExplanation {
-  // Reading `cutOff` now caches the messages that a partition has dropped, which only the reference
-  // can tell.
+  // Reading `cutOff` caches the messages that a partition has dropped. Only the reference
+  // interpreter can compute them.
   for (const step of stepsOf(trace)) void step.cutOff;
   const explanation = explainForFile(trace, property);
   const stateLooks = hasLooks(trace)
@@ -72,7 +75,10 @@ export function explainTrace(trace: Trace, property: TraceProperty | undefined):
   };
 }
 
-/** Whether the protocol of a trace has looks, and the trace is short enough for them. */
+/**
+ * Whether the protocol declares `looks` for drawing its processes, and the trace is short enough to
+ * evaluate them.
+ */
 export function hasLooks({ model, steps }: Trace): boolean {
   return Object.keys(model.protocol.looks).length > 0 && steps.length <= lookedMax;
 }

@@ -1,5 +1,6 @@
 /**
- * Caches the last result for each key. The result is reused as long as the companion is the same.
+ * Caches the last result of a function for each first argument (the key). The result is reused as
+ * long as the second argument (the companion) is the same.
  *
  * For a step-by-step computation, pass the result of the previous step as the companion. Then each
  * new step costs only one computation, and branches share their common part.

@@ -49,8 +49,8 @@ export interface Conduct {
  * Cost: a few expansions for each step up to the mistake. Steps of earlier calls aren't replayed
  * again.
  *
- * @param stuckFrom - For a deadlock or a cycle, the number of steps before it. From there, a
- *   missing step is a mistake, too.
+ * @param stuckFrom - For a deadlock or a cycle, the number of steps before it. From there on, a
+ *   step that only the correct protocol can take also counts as a difference.
  * @returns Undefined if there is no mutation or no difference, or if a chart throws an error.
  */
 export function firstMistake(end: Step, stuckFrom = Infinity): Mistake | undefined {
@@ -65,14 +65,15 @@ export function firstMistake(end: Step, stuckFrom = Infinity): Mistake | undefin
       timerMistake(shared, found) ?? found ?? shared.slice(stuckFrom).flatMap(omissionsAfter)[0]
     );
   } catch {
-    // The search for the mistake has failed, but the run can be shown without it.
+    // The comparison with the correct protocol has failed, but the run can be shown without it.
     return undefined;
   }
 }
 
 /**
- * Finds a step in which the mutation lacks a timer or uses another delay. That counts as the
- * mistake only if the run differs in nothing else, or first differs in its timing.
+ * Finds a step in which the mutated chart lacks a timer or uses another delay. That step is blamed
+ * for the bug only if the run has no other difference from the correct protocol, or if the first
+ * other difference is in timing.
  */
 function timerMistake(shared: readonly Step[], later: Mistake | undefined): Mistake | undefined {
   const action = later?.kind === 'impossible' ? later.action : undefined;
@@ -89,8 +90,8 @@ function timerMistake(shared: readonly Step[], later: Mistake | undefined): Mist
 }
 
 /**
- * Moves the mistake from a crash to the later restart with amnesia. A mutation that erases durable
- * data needs a crash first, but that crash isn't the bug.
+ * Blames the later restart with amnesia for the bug, instead of the crash before it. A mutation
+ * that erases durable data needs a crash first, but that crash isn't the bug.
  */
 function lostDisk(found: Mistake, path: readonly Step[]): Mistake | undefined {
   if (found.kind !== 'excluded' || found.action.kind !== 'crash') return undefined;
@@ -121,7 +122,10 @@ const twinOf = memoize((step: Step): Step | Mistake | undefined => {
   );
 });
 
-/** The mistake of an action that the correct protocol can't take after a step. */
+/**
+ * Describes an action that the correct protocol's network, faults or timing don't allow after a
+ * step.
+ */
 function exclusionAfter({ depth, model, state }: Step, action: Action): Mistake {
   const mistake = { kind: 'excluded', step: depth + 1, action } as const;
   if (action.kind !== 'deliver' || model.network.order !== 'fifo') return mistake;
@@ -211,7 +215,7 @@ function differenceOf(step: Step, twin: Step, agrees = hasStateAndData): Mistake
 
 /**
  * Whether a process has the state and context that it has in the correct protocol. An extra field
- * or region of the mutation is ignored: the mistake is the step that uses it.
+ * or region in the mutated chart is ignored, because the step that uses it is the one to blame.
  */
 function hasStateAndData(actual: ProcessRecord, { state, context }: ProcessRecord): boolean {
   return (
@@ -235,8 +239,8 @@ function emitted(step: Step, process: string): readonly EventData[] {
 }
 
 /**
- * The events in which two lists differ, compared by type and receiver. If only the order differs,
- * the messages of a queue whose order is affected.
+ * The events in which two lists differ, compared by type and receiver. If the lists differ only in
+ * order, returns the messages of a queue whose order differs.
  */
 function unshared(model: Model, one: readonly EventData[], other: readonly EventData[]) {
   const odd = [...withoutEach(one, other), ...withoutEach(other, one)];

@@ -17,7 +17,7 @@ export interface StepObservation {
 /**
  * The observations along a trace, in order.
  *
- * @param types - The types to list, which may have wildcards. A monitor of the model has to hear
+ * @param types - The types to list, which may have wildcards. A monitor of the model must handle
  *   each of them.
  *
  * Cost: one replay of the trace.
@@ -43,7 +43,7 @@ function* replayedObservations({ model, initial, start, steps }: Trace, types: r
   };
   const reference = new Reference({ ...model, monitors: [...model.monitors, recorder] });
   // The extra monitor distinguishes more orders of the first steps, which can renumber the initial
-  // states. So the start is found by its data.
+  // states. So find the initial state by its data, not by its index.
   const isStart = (candidate: ReferenceState) => {
     const { processes, monitors = [] } = reference.record(candidate);
     return isSameData([processes, monitors.slice(0, -1)], [start.processes, start.monitors]);

@@ -53,8 +53,8 @@ export function readsOf(property: Property, after: View, before?: View): Reads |
 }
 
 /**
- * Simple values are shown, and lists of them. So are Sets and Maps. Of other objects, the fields
- * that were read are shown.
+ * Whether a value is shown whole: a primitive, a list of primitives, a Set or a Map. For other
+ * objects, only the fields that were read are shown.
  */
 function isShown(value: unknown): boolean {
   const isSimple = (one: unknown) => Object(one) !== one;
@@ -106,7 +106,8 @@ export function dataReadAtEnd(trace: Trace, name: string): readonly DataRead[] {
     testPathEnd(
       system,
       name,
-      // Only the last state is wanted, without a search from it.
+      // Treat the property as `reachable`, so that it is only evaluated in the last state, and
+      // starts no search from there.
       hasTrait(property, 'needsGoalSearch') ? { ...property, kind: 'reachable' } : property,
       judges,
     )(path.slice(hasTrait(property, 'readsStep') ? -2 : -1));
@@ -138,7 +139,8 @@ export function pathsRead(property: Property, states: readonly View[]): readonly
   const paths = new Set<KeyPath>();
   const recorder = new Recorder(
     ({ path, found }) => {
-      // A record may lack an entry because a step has removed it.
+      // Also keep a read of a missing entry inside a record, because a step may have removed that
+      // entry.
       if (found || path.length > 3) paths.add(path);
     },
     { withHits: true },
@@ -153,7 +155,8 @@ export function pathsRead(property: Property, states: readonly View[]): readonly
       if (!hasTrait(property, 'readsStep')) callWithViews(property, [view]);
       else if (at > 0) callWithViews(property, [views[at - 1]!, view]);
     } catch {
-      // A check doesn't call every function in every state, and `structuredClone` refuses a proxy.
+      // The property may throw here although it didn't in the check: a check doesn't call it in
+      // every state, and `structuredClone` refuses the recording proxy.
       isComplete = false;
     }
   }
@@ -166,8 +169,8 @@ export function monitorsRead(paths: readonly KeyPath[]): ReadonlySet<string> {
 }
 
 /**
- * The paths of the states that a question is about, from its key: `0 matches {"job":"working"}` or
- * `0 tag busy`.
+ * The paths of the chart states that a property has tested, given the key of that test:
+ * `0 matches {"job":"working"}` or `0 tag busy`.
  */
 function statesAskedBy(key: string, chart: ProcessDeclaration['chart']): readonly string[] {
   const [, verb, asked = ''] = /^\d+ (matches|tag) (.*)$/s.exec(key) ?? [];
@@ -177,7 +180,8 @@ function statesAskedBy(key: string, chart: ProcessDeclaration['chart']): readonl
 }
 
 /**
- * For each value that a violated property read, as `process field`, the properties that read it.
+ * Maps each value that a violated property has read, named like `server1 log`, to the properties
+ * that read it.
  */
 export type ReadCauses = ReadonlyMap<string, readonly string[]>;
 

@@ -139,7 +139,9 @@ function furthestFrom(session: Run, id: number): number {
   return (kept.at(-1) ?? own.at(-1))?.id ?? id;
 }
 
-/** Names are stored at the last node, so they move when the branch grows. */
+/**
+ * Moves a branch's name to its new last node when the branch grows. Names are stored by last node.
+ */
 function withNameMoved(names: Run['names'], from: number, to: number): ReadonlyMap<number, string> {
   const name = names.get(from);
   if (name === undefined) return names;

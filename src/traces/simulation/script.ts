@@ -14,15 +14,15 @@ import { runTimingOf, type RunTiming } from '../../engine/system/time/clock-prob
  * - a label with the `from` and `to` of a stimulus: `stimulus pay(to=bob) at ann`;
  * - several labels, of which one has to fit;
  * - the action itself;
- * - its index among the enabled actions, or minus the ticks of a stretch of time;
+ * - its index among the enabled actions, or -n to let n ticks pass;
  * - a test.
  */
 export type WrittenStep =
   string | readonly string[] | Action | number | ((enabled: Enabled) => boolean);
 
 /**
- * A run in writing, from an initial state on. Links, trace files, and the stages of lessons are
- * scripts.
+ * A description of a run as a list of steps from an initial state. Links, trace files, and the
+ * stages of lessons are scripts.
  */
 export interface Script<Written extends WrittenStep = WrittenStep> {
   /**

@@ -21,7 +21,8 @@ export interface ChosenInput {
  */
 export function startInputs({ model, initial }: Trace): readonly ChosenInput[] {
   if (model.processes.every(({ inputs }) => inputs.length === 1)) return [];
-  // Later initial states differ from the first ones in crashes or in the order of the first steps.
+  // The initial states beyond `model.starts` differ from those only in crashes or in the order of
+  // the first steps, so ask the reference interpreter for their inputs.
   const chosen =
     model.starts[initial] ??
     new Reference(model).start(initial).processes.map(({ input }) => input);
@@ -38,8 +39,8 @@ export interface InputPart {
 }
 
 /**
- * The parts of an input in which the role's other inputs differ from it. Both are given as JSON
- * keeps them.
+ * The parts of one input that differ from any of the role's other inputs. All inputs must be JSON
+ * data.
  */
 export function distinctParts(
   value: unknown,

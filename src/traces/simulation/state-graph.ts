@@ -158,7 +158,8 @@ function judgeOf(run: SearchRun, { properties }: Model): (slots: Int32Array) => 
 function edgesOf(run: SearchRun, slots: readonly Int32Array[]): readonly GraphEdge[] {
   const { system, search } = run;
   const { distinct, frontier } = run.progress();
-  // If the search stopped while expanding a state, the last states were found from it.
+  // If the search stopped in the middle of expanding a state, that state is the parent of the last
+  // state found. Count it as expanded too.
   const lastParent = search.store.parentOf(slots.length - 1);
   const ids = new Map(slots.map((state, id) => [state.join(), id]));
   const sink = new Successors();

@@ -56,7 +56,7 @@ interface StepPlace {
   readonly taken: TraceStep & Effects;
 }
 
-/** Where a step is in the state space. */
+/** The state that a step leads to, and the choice that leads there. */
 interface Position {
   readonly stepper: ModelStepper;
   readonly slots: Int32Array;
@@ -65,8 +65,8 @@ interface Position {
 }
 
 /**
- * An action with its effects, whether it was taken or can be. Traces don't record whether it
- * changes nothing.
+ * An action with its effects, either taken or only enabled. `isIdle` is optional, because traces
+ * don't record it.
  */
 export type Effects = Omit<TraceStep, 'state'> & Partial<Pick<Choice, 'isIdle'>>;
 
@@ -74,8 +74,8 @@ export type Effects = Omit<TraceStep, 'state'> & Partial<Pick<Choice, 'isIdle'>>
 export type TakenStep = Step & Pick<StepPlace, 'before' | 'taken'>;
 
 /**
- * A step of a run and the state after it, or an initial state. It answers every question about
- * itself; each value is computed on first use.
+ * A step of a run and the state after it, or an initial state. Derived values, such as the enabled
+ * actions, are computed on first use.
  *
  * If the spec throws an error, `problem` has it, and the values that need the failing function are
  * empty.
@@ -93,8 +93,8 @@ export class Step {
   /** The partition after the step; undefined if the network is connected. */
   readonly partition: Partition | undefined;
   /**
-   * Present in a run with live processes. Such a step has no position, and no action is enabled
-   * after it.
+   * The recorded state, in a run of `program` roles or connections. Such a step isn't in a state
+   * graph, so no action is enabled after it.
    */
   readonly #recorded: TraceRecording['states'][number] | undefined;
   #position: Position | undefined;
@@ -159,8 +159,8 @@ export class Step {
   }
 
   /**
-   * The index among the actions that were enabled, or the number of the initial state. Negative for
-   * a stretch of time.
+   * The index among the actions that were enabled, or the number of the initial state. A negative
+   * number -n means that n ticks pass.
    */
   get choice(): number {
     return this.#initial ?? this.#located.choice;
@@ -221,8 +221,8 @@ export class Step {
   }
 
   /**
-   * The values that each violated property read, as `process field`, with the names of these
-   * properties.
+   * Maps each value that a violated property has read, named like `server1 log`, to the names of
+   * the properties that read it.
    */
   get causes(): ReadCauses {
     return (this.#causes ??= readCauses(this));
@@ -241,7 +241,7 @@ export class Step {
     return (this.#looks ??= looksOf(this));
   }
 
-  /** The run up to this step, as looks see it. */
+  /** The run up to this step, as the spec's `looks` functions receive it. */
   get run(): RunSoFar {
     const pastOf = (step: Step) => (step.isTaken() ? (step.#past ??= pastStepOf(step)) : undefined);
     const stepsOfRun = () => this.path.flatMap((step) => pastOf(step) ?? []);
@@ -275,8 +275,8 @@ export class Step {
   }
 
   /**
-   * Whether a process receives a message. A set holds each message once, so it delivers a duplicate
-   * immediately.
+   * Whether a process receives a message in this step. That includes a duplication in a `set`
+   * network, which can't hold two copies and so delivers the duplicate immediately.
    */
   get isDelivery(): boolean {
     const action = this.taken && begunIn(this.taken.action);
@@ -285,8 +285,9 @@ export class Step {
   }
 
   /**
-   * The messages that a partition holds until it heals: those in flight when it starts, or else
-   * those sent into it.
+   * The messages that a partition holds back until it heals. For the step that starts the
+   * partition, these are the messages in flight across it; for a later step, those that the step
+   * sends across it.
    */
   get held(): readonly Envelope[] {
     const { partition, taken } = this;
@@ -296,8 +297,8 @@ export class Step {
   }
 
   /**
-   * The messages that a partition drops: those in flight when it starts, or else those sent into
-   * it.
+   * The messages that a partition drops. For the step that starts the partition, these are the
+   * messages in flight across it; for a later step, those that the step sends across it.
    *
    * Cost: during such a partition, two steps of the reference interpreter.
    */
@@ -330,7 +331,7 @@ export class Step {
     return this.stepper.partsTaken(before.slots, taken.action);
   }
 
-  /** The parts that each enabled action would go through. */
+  /** For each enabled action, the states and transitions of a chart that it would use. */
   get nextParts(): readonly (readonly PartTaken[])[] {
     return this.enabled.map(({ action }) => this.stepper.partsTaken(this.slots, action));
   }
@@ -453,7 +454,7 @@ function* backwards(last: Step): Iterable<Step> {
   for (let step: Step | undefined = last; step !== undefined; step = step.before) yield step;
 }
 
-/** How the processes of a state look, by their ids, and what they share. */
+/** How to draw each process in a state, by its id, and the resource that the processes share. */
 export interface StateLooks {
   readonly processes: Readonly<Record<string, ProcessLook>>;
   /** The names of the processes' states, for looks without a `state`. */
@@ -461,13 +462,13 @@ export interface StateLooks {
   readonly resource: SharedResource | undefined;
   /** Why the protocol can't make progress, if it can't. */
   readonly outage?: string | undefined;
-  /** The errors that looks threw, and what is wrong with the fields that are left out. */
+  /** The errors that the spec's `looks` functions threw, and why invalid fields were left out. */
   readonly problems?: readonly string[];
 }
 
 /**
- * Evaluates the looks that a protocol declares. An error in a look must not hide the picture, so it
- * becomes a problem.
+ * Evaluates the protocol's `looks`, which say how to draw each process. An error in one of them is
+ * listed in `problems`, so that the rest can still be drawn.
  */
 function looksOf(step: Step): StateLooks {
   const { view, run } = step;

@@ -98,13 +98,13 @@ export interface PartTaken {
 
 /**
  * Computes the steps of a model and evaluates its properties. It stores no run, so the caller keeps
- * the slots of the states.
+ * the states, each encoded as an array of integers (its slots).
  *
  * Cost: one expansion for each list of enabled actions.
  */
 export class ModelStepper {
   readonly model: Model;
-  /** The slots of the initial states, in order. */
+  /** The initial states in order, each encoded as an array of integers. */
   readonly starts: readonly Int32Array[];
   /**
    * Whether a state meets the constraint of the protocol. It throws `FL302` if the constraint
@@ -135,8 +135,8 @@ export class ModelStepper {
 
   /**
    * The enabled actions of a state, in an order that never changes for this stepper. Those that
-   * change nothing come last. With fine ticks, a stretch of time follows them, so that you needn't
-   * wait one millisecond at a time.
+   * change nothing come last. If ticks are very short, the list ends with an action that lets many
+   * ticks pass, so that you needn't wait one millisecond at a time.
    *
    * @throws FaultlineError `FL2xx` if a chart throws an error in one of the steps.
    */
@@ -150,14 +150,18 @@ export class ModelStepper {
     return stretch ? [...steps, stretch] : steps;
   }
 
-  /** The number that {@link enabledAt} takes for a stretch of time. Undefined for other actions. */
+  /**
+   * The negative index by which {@link enabledAt} finds an action that lets several ticks pass.
+   * Undefined for other actions.
+   */
   stretchChoice(action: Action): number | undefined {
     const ms = stretchMs(action);
     return ms ? -ms / (this.model.time.tick ?? 1) : undefined;
   }
 
   /**
-   * The step with an action, which may be a stretch of time. Undefined if the action isn't enabled.
+   * The step that takes an action, which may let several ticks pass at once. Undefined if the
+   * action isn't enabled.
    */
   find(slots: Int32Array, action: Action): StepToTake | undefined {
     const choice = this.stretchChoice(action);
@@ -167,7 +171,7 @@ export class ModelStepper {
   }
 
   /**
-   * The enabled action with this index, if there is one. A negative number is a stretch of time:
+   * The enabled action with this index, if there is one. A negative index -n lets n ticks pass:
    * see {@link stepAt}.
    */
   enabledAt(slots: Int32Array, place: number): Enabled | undefined {
@@ -197,8 +201,8 @@ export class ModelStepper {
   }
 
   /**
-   * What the acting process does in a step, including messages that are in flight already.
-   * Undefined if no process acts.
+   * What the acting process does in a step, including its sends of messages that were already in
+   * flight. Undefined if no process acts.
    *
    * Cost: one expansion.
    */

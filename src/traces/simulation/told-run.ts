@@ -1,4 +1,7 @@
-/** Finds the title and the scenes for a trace that follows one of the protocol's textbook runs. */
+/**
+ * Finds the title and the scenes for a trace that follows one of the well-known counterexamples in
+ * the protocol's `textbookRuns`.
+ */
 import type { Trace } from '../../engine/verdict/trace.ts';
 import type { Model } from '../../protocol/model.ts';
 import { scriptOfScenes, type TextbookRun } from '../../protocol/textbook-run.ts';

@@ -88,7 +88,8 @@ export function trafficOf(step: Step): Traffic {
       inFlight.splice(place, 1);
       if (change === 'lost') lost.push(affected);
       if (!remove(gone, affected)) {
-        // The receiver has sent itself the same message again.
+        // The delivered message is still in flight, so the receiver must have sent itself an equal
+        // one.
         const keys = state.messages.map(trafficKey);
         sent.push(made(affected.envelope));
         sent.sort((one, other) => keys.lastIndexOf(one.key) - keys.lastIndexOf(other.key));
@@ -158,8 +159,8 @@ export function across(partition: Partition, messages: readonly Envelope[]): rea
 }
 
 /**
- * A state of the reference interpreter, from which a step can be taken with either kind of
- * partition.
+ * A state of the reference interpreter, with two interpreters that can step from it: one whose
+ * partitions drop messages, and one whose partitions hold them.
  */
 export interface Replayed {
   readonly dropping: Reference;
