@@ -95,8 +95,8 @@ class CheckpointFolder implements Checkpoint {
   readonly #folder: string;
   #files: Partial<Record<SavedList, SavedFile & { readonly version: number }>> = {};
   /**
-   * The files that this check or its checkpoint has made. Others in the folder are the user's,
-   * whatever their names.
+   * The files that this check or its checkpoint has created. All other files in the folder belong
+   * to the user, whatever their names.
    */
   readonly #own = new Set<string>();
   #serial = 0;
@@ -113,7 +113,8 @@ class CheckpointFolder implements Checkpoint {
       readIntegers(join(folder, lists[list].file), index, into);
     const isOfOtherVersion = version !== ownVersion();
     this.saved = { isOfOtherVersion, model, search: { counters, lengths, read } };
-    // The continued search begins with what these files have, as version 0.
+    // The resumed search starts with the contents of these files, so they count as version 0 of its
+    // lists.
     this.#files = {
       states: { ...states, version: 0 },
       parents: { ...parents, version: 0 },

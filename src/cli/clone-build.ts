@@ -37,7 +37,8 @@ export type BuildPart = keyof typeof buildSources;
 /** The record of a part's last build. */
 export interface BuildStamp {
   /**
-   * A hash of the sizes and times of the sources. While it stays the same, they needn't be read.
+   * A hash of the sizes and timestamps of the source files. While this hash stays the same, their
+   * contents needn't be read.
    */
   readonly times: string;
   /** A hash of the contents of the sources. */

@@ -38,7 +38,8 @@ export interface Chosen {
  * @throws FaultlineError `FL601` for a command or an option that does not exist.
  */
 export async function parseCommandLine(argv: readonly string[]): Promise<Chosen> {
-  // A switch may come before its command, so each command that is named has to try.
+  // A switch may precede the command, and each command has its own switches. So try parsing as each
+  // command whose name occurs in the arguments.
   const { args, options } =
     commands
       .filter(({ name }) => argv.includes(name))
@@ -74,8 +75,8 @@ export async function parseCommandLine(argv: readonly string[]): Promise<Chosen>
 }
 
 /**
- * Runs a command here, or in a guarded process if it has to call a function of the user's to get a
- * machine.
+ * Runs a command. If a function in the user's file must be called to get the machine, the command
+ * runs in a sandboxed child process instead.
  */
 async function runCommand(command: Command, given: AnyInput): Promise<ExitCode> {
   const { written, argv } = given;
@@ -83,7 +84,8 @@ async function runCommand(command: Command, given: AnyInput): Promise<ExitCode> 
   const canMove = !guard.isOn && !needsNetwork;
   const runGuarded = async (reason: GuardReason) =>
     (await import('./load/processes/run-module.ts')).runGuardedCommand(argv, reason);
-  // `docs` guards itself, and `--watch` starts a command for each version of the file.
+  // `docs` starts its own sandbox, and `--watch` starts a separate command for each version of the
+  // file.
   const isSingle = command.name !== 'docs' && !written.watch && given.arguments.length <= 1;
   const spec = String(written.spec?.value ?? given.argument);
   if (canMove && isSingle && mayNeedFactory(spec)) return runGuarded('factory');
@@ -97,7 +99,10 @@ async function runCommand(command: Command, given: AnyInput): Promise<ExitCode> 
   }
 }
 
-/** Ends a result with the version of XState, if it isn't that of the user's project. */
+/**
+ * Prints which version of XState was used, after the result, if the user's project has another
+ * version.
+ */
 async function sayWhichXState({ command, written }: AnyInput): Promise<void> {
   const text = otherXStateText();
   if (text === undefined) return;
@@ -218,7 +223,8 @@ async function parseOptions(command: Command, argv: readonly string[]): Promise<
   requireNoBlank(argv);
   if (command.takesParameters) {
     const given = inputOf(command, argv, []);
-    // Until the parameters are known, the value of one may look like an argument.
+    // Until the spec is loaded and its parameters are known, a parameter's value may be mistaken
+    // for a positional argument.
     if (given.arguments.length === 0) return given.withParameters([]);
     if (given.arguments.length === 1) return given;
     await chooseXState();

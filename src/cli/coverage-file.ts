@@ -10,7 +10,7 @@ import {
 import type { CommandInput } from './options/options.ts';
 import { writing } from './load/guard.ts';
 
-/** A file with records of coverage, one on each line. */
+/** A file of coverage records, one on each line. */
 export interface CoverageFile {
   /** Adds a record. Several programs can do so at the same time. */
   append(visited: VisitedParts | undefined, source: CoverageSource, spec: string): void;

@@ -77,7 +77,10 @@ export interface LogEntry {
 
 /** What a first reading of the logs finds. */
 export interface LogOverview {
-  /** The files that continue each other, such as rotated ones, the oldest first. */
+  /**
+   * The log files, grouped into series that continue each other, such as rotated logs. Each series
+   * has its oldest file first.
+   */
   readonly series: readonly (readonly string[])[];
   readonly kinds: ReadonlySet<LoggedEvent['kind']>;
   readonly processes: ReadonlySet<string>;
@@ -100,7 +103,8 @@ interface OnCut {
 }
 
 /**
- * Reads all logs, and finds out which continue each other: those with events of the same process.
+ * Reads all logs, and groups them into series. Files with events of the same process belong to one
+ * series.
  *
  * @throws FaultlineError `FL705` for an invalid line or a file that is cut off before its first
  *   event, `FL604` for a file that can't be read.
@@ -153,7 +157,7 @@ export async function overviewOf(files: readonly string[]): Promise<LogOverview>
 
 interface DatedFile {
   readonly file: string;
-  /** The time of its first event, if the events have one. */
+  /** The time of the file's first event, if its events have times. */
   readonly time: number | undefined;
 }
 
@@ -168,8 +172,8 @@ function inOrder(files: readonly DatedFile[]): readonly string[] {
 }
 
 /**
- * The oldest first: by date, then by number, of which the highest is the oldest. The file without
- * either is the newest.
+ * Orders the names of rotated logs, oldest first: by date, and then by descending number. A name
+ * with neither is the newest.
  */
 function compareNames(one: string, other: string): number {
   const left = rotationOf(one);

@@ -36,8 +36,8 @@ export class FollowedRun {
 
   /**
    * @param path - The log. It is overwritten once a process has started.
-   * @param options - `isWatched`: whether anything shows the steps. They take more time than
-   *   everything else.
+   * @param options - `isWatched`: whether anything shows the steps. Describing the steps is the
+   *   slowest part, so it is skipped otherwise.
    */
   constructor(
     model: Model,
@@ -90,8 +90,8 @@ export class FollowedRun {
   take(event: LoggedEvent): readonly TraceStep[] {
     if (this.isOver) return [];
     this.#waiting.push(`${JSON.stringify({ at: new Date().toISOString(), ...event })}\n`);
-    // Don't overwrite an earlier log for a crash that comes first: it means that the process failed
-    // to load.
+    // If the first event is a crash, the process failed to load. Don't overwrite an earlier log for
+    // that.
     if (this.#file !== undefined || event.kind !== 'crashed') this.#flush();
     this.tally.add(event);
     const actions = this.#follower.take(event);

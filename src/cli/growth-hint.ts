@@ -1,7 +1,7 @@
 import type { Growth } from '../searches/growth.ts';
 import type { ValueCount } from '../searches/value-counts.ts';
 
-/** Watches what grows during a check. */
+/** Watches for parts of the state that keep growing during a check. */
 export interface GrowthHint {
   /** @param findGrowth - Takes time, so it is called only if the check has run long enough. */
   readonly look: (findGrowth: () => readonly Growth[]) => void;
@@ -10,7 +10,7 @@ export interface GrowthHint {
 }
 
 /**
- * Tells once what keeps growing, if the check takes long.
+ * Reports the parts of the state that keep growing, once, if the check takes long.
  *
  * @param afterMs - The processor time after which it tells.
  */
@@ -37,14 +37,14 @@ export function growthHint(
       for (const { what, most } of growth) if (!first.has(what)) first.set(what, most);
       if (passedMs < afterMs || !goesOn) return;
       isTold = true;
-      // Report everything that has grown since the start: a counter may be the cause, although it
-      // last grew before the messages that contain it.
+      // Report everything that has grown since the start. The cause may be a counter that last grew
+      // earlier than the messages that contain it.
       tell(grownSince(first));
     },
   };
 }
 
-/** Tells once which parts of the state have the most values, when the check has taken long. */
+/** Reports the parts of the state with the most distinct values, once, if the check takes long. */
 export function largestHint(
   tell: (largest: readonly ValueCount[]) => void,
   hasTakenLong: () => boolean,

@@ -1,4 +1,5 @@
-// The program that `runGuardedCommand` starts: it runs a whole command in a guarded process.
+// The program that `runGuardedCommand` starts. It runs a whole command in a guarded process, which
+// is a sandbox that blocks the side effects of the user's code.
 import './load/processes/guarded-child.ts';
 import { moduleUrl } from '../base/package-files.ts';
 import { endAtOnce, endingSignals, exitCodes } from './exit.ts';

@@ -22,7 +22,7 @@ export function helpText(
 }
 
 function generalHelp(): readonly string[] {
-  // The first argument is enough here.
+  // The short usage shows only the command's first argument.
   const shortUsage = (command: CommandDeclaration) => usageOf(command).replace(/> .*/, '>');
   const width = Math.max(...commands.map((command) => shortUsage(command).length));
   return [
@@ -96,7 +96,8 @@ function parameterHelp({ title, parameters }: Protocol): readonly string[] {
 }
 
 /**
- * An option as it is written for a spec: under its second name if a parameter has the first one.
+ * The flags of an option in the help. If the spec has a parameter of the same name, the option is
+ * written as `--option:name`.
  */
 function flagsOf(
   name: string,
@@ -120,7 +121,10 @@ function usageOf({ name, argument }: CommandDeclaration): string {
   return argument === undefined ? name : `${name} ${argument}`;
 }
 
-/** The width of a terminal, and of a block on a page. */
+/**
+ * The maximum width of the help, in columns. It fits a terminal, and a code block in the
+ * documentation.
+ */
 const widthMax = 80;
 
 function columns(rows: readonly (readonly [left: string, right: string])[]): readonly string[] {

@@ -51,7 +51,10 @@ function wrongCount(
   );
 }
 
-/** A lesson in the folder `lessons` or `lab/lessons` of a spec need not export the protocol. */
+/**
+ * Finds the protocol for a lesson file that doesn't export one, if the file is in a spec's folder
+ * `lessons` or `lab/lessons`.
+ */
 async function protocolBeside(path: string): Promise<Protocol> {
   const folder = dirname(resolve(path));
   const top = folder.endsWith(join(sep, 'lab', 'lessons')) ? '../..' : '..';

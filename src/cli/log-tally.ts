@@ -9,7 +9,7 @@ import { exitCodes, type ExitCode } from './exit.ts';
 export class LogTally {
   readonly #model: Model;
   readonly #counts = new Map<LoggedEvent['kind'], number>();
-  /** The processes that have done more than to start and to crash. */
+  /** The processes that have logged any event besides starts and crashes. */
   readonly #active = new Set<ProcessId>();
   /** The properties that were violated as the spec expects. */
   readonly #expected = new Set<string>();

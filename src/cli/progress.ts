@@ -39,7 +39,7 @@ export function progressLine<Shown>(
   const started = performance.now();
   let drawn = started;
   let rowCount = 0;
-  // The cursor stays in the last row.
+  // After drawing, the cursor is in the last row, so erase the rows from there upward.
   const erasedRows = () => `\r${'\u001B[K\u001B[A'.repeat(Math.max(0, rowCount - 1))}`;
   return {
     update: (progress) => {
@@ -48,7 +48,8 @@ export function progressLine<Shown>(
       drawn = now;
       const lines = textOf(progress, (now - started) / 1000).split('\n');
       if (!isTerminal) {
-        // In a log, the line stays, and must not look like a part of the result.
+        // In a log file, a progress line can't be erased, so word it so that it doesn't look like
+        // part of the result.
         const minutes = Math.floor((now - started) / 60_000);
         stream.write(`Still running after ${minutes} min: ${lines.join(' | ')}\n`);
         return;
@@ -194,8 +195,8 @@ export interface Interruption {
 }
 
 /**
- * Creates an {@link Interruption} that works even if a guard never returns and blocks the main
- * thread.
+ * Creates an {@link Interruption} that works even if a chart's guard never returns and blocks the
+ * main thread.
  *
  * A listener on a blocked main thread never runs, and would keep even a second Ctrl-C from exiting
  * the process. Therefore a worker waits for SIGINT, which `node:vm` allows in any thread.
@@ -234,7 +235,8 @@ function interruption(): Interruption {
       if (isListening) return;
       isListening = true;
       for (const name of endingSignals) process.once(name, abort);
-      // A guarded process may start no thread. Its parent kills it if it doesn't react.
+      // A sandboxed process can't start a thread. Its parent kills it if it doesn't react to a
+      // signal.
       if (guard.isOn) return;
       worker = new Worker(signalScript(), { eval: true, workerData: state, execArgv: [], env: {} });
       ended = once(worker, 'exit').catch(() => undefined);

@@ -9,7 +9,7 @@ const bytesMax = 256_000_000;
  * @throws Error if it can't be read, is not in UTF-8, or is larger than 256 MB.
  */
 export function readTextFile(path: string): string {
-  // Reading reports a missing file.
+  // A missing file counts as empty here. The read below reports it.
   const size = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
   if (size > bytesMax)
     throw new Error(`it has ${Math.ceil(size / 1e6)} MB, and the limit is ${bytesMax / 1e6} MB`);

@@ -1,4 +1,4 @@
-// A thread that takes part in the rounds of a search. See `roundScript`.
+// A worker thread that expands states for a parallel search. See `roundScript`.
 import { parentPort } from 'node:worker_threads';
 import { roundWorker } from '../searches/plain/round-worker.ts';
 

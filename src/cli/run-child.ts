@@ -15,7 +15,7 @@ export interface ChildTask {
   readonly choices: Pick<ModelChoices, 'size' | 'parameters' | 'mutation'>;
   /** The file for its durable data. */
   readonly storage: string;
-  /** How many times faster than declared timers run. */
+  /** The factor by which timers run faster than their declared delays. */
   readonly speed: number;
   /**
    * Whether timers should meet the protocol's assumptions about time. That is only possible without
@@ -23,15 +23,15 @@ export interface ChildTask {
    */
   readonly isOnTime: boolean;
   /**
-   * When the run began, in milliseconds since 1970. From then on, clocks keep the pace of the
-   * timers.
+   * When the run began, in milliseconds since 1970. From then on, `Date.now()` is sped up by the
+   * same factor as the timers.
    */
   readonly startedAt: number;
 }
 
 /**
- * The shortest real tick of a protocol with discrete time. Within a tick, messages arrive and are
- * answered, as the protocol assumes.
+ * The shortest real duration of a tick, for a protocol with discrete time. It leaves time for
+ * messages to arrive and be answered within one tick, as the protocol assumes.
  */
 const tickMsMin = 250;
 /** Longer than any run, and the longest delay of a timer in JavaScript. */
@@ -53,16 +53,16 @@ await runChildProcess({
   protocol,
   process: task.process,
   storage: fileStorage(task.storage),
-  // A counterexample replays only with a declared nonce. Reusing it is safe, because no process of
-  // a run loses its log.
+  // Use the nonce that the protocol declares, because a counterexample can't be replayed with a
+  // random one. Reusing it is safe, because no process of a run loses its log.
   nonce: declared?.nonce ?? false,
   now: () => task.startedAt + Math.floor((Date.now() - task.startedAt) * pace),
   delayOf: (timer, delayMs) => {
     if (task.isOnTime && time.timeouts === 'timed') return delayMs / pace;
     // Without crashes, an accurate timer that awaits another process never fires.
     if (task.isOnTime && time.timeouts === 'accurate' && isAwaiting(timer)) return neverMs;
-    // Timers may fire at any moment. With equal delays, candidates would keep interrupting each
-    // other.
+    // Randomize the delay, which the model allows. With equal delays, candidates in an election
+    // would keep interrupting each other.
     return ((1 + Math.random()) * delayMs) / task.speed;
   },
 });

@@ -5,7 +5,8 @@ export const signalFields = {
   /** How often the main thread has shown that it is responsive. */
   heartbeats: 1,
   /**
-   * 1 once the thread has used the inspector: only then is it worth the time to wait for its end.
+   * 1 once the signal thread has used the inspector. Only then does the main thread wait for that
+   * thread to end.
    */
   hasInspected: 2,
 } as const;

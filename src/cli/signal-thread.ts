@@ -1,10 +1,11 @@
 /*
- * The thread that waits for signals. SIGINT interrupts its script, and from then on exits the
- * process.
+ * The thread that waits for signals. SIGINT interrupts this thread's script, and a second SIGINT
+ * exits the process.
  *
- * A thread can't receive SIGTERM and SIGHUP. If the main thread is blocked for ten seconds, they
- * exit the process again: its listeners are removed through the inspector, which can reach a busy
- * thread. This thread never waits with an open session.
+ * A thread can't receive SIGTERM and SIGHUP. If the main thread is blocked for ten seconds, this
+ * thread removes the main thread's listeners for them, so that these signals exit the process
+ * again. It does so through the inspector, which can reach a busy thread, and never waits with an
+ * open session.
  */
 import { runInThisContext } from 'node:vm';
 import { workerData } from 'node:worker_threads';
@@ -25,8 +26,8 @@ if (watchFor(10_000)) {
 }
 
 /**
- * Waits for SIGINT, for the command's end, or until the main thread is silent for so long. Returns
- * whether it was silent.
+ * Waits for SIGINT, for the end of the command, or until the main thread has shown no sign of life
+ * for `silenceMs`. Returns true in the last case.
  */
 function watchFor(silenceMs: number): boolean {
   // Only a script of `node:vm` can be interrupted.

@@ -109,7 +109,7 @@ function textToReplace(path: string): string | undefined {
 
 /**
  * Saves a picture or a page beside its trace. Users may edit such files, so an existing file is
- * only replaced if its hash is on record.
+ * only replaced if its hash shows that Faultline wrote it and it is unchanged.
  */
 async function saveExport(path: string, extension: string, content: Text): Promise<void> {
   const { filesManifest, Manifest } = await import('../docgen/manifest.ts');
@@ -153,7 +153,8 @@ export async function saveAndPrint(
   { spec, json, text, argv = given.argv }: Report,
 ): Promise<void> {
   const folder = given.options.save;
-  // Neither the traces nor the verdict may be lost because the other cannot be written.
+  // Print the verdict even if saving the traces fails, and save the traces first in case printing
+  // fails.
   try {
     await saveTraces(result, { folder, spec });
   } finally {
@@ -222,8 +223,8 @@ export function inShell(argv: readonly string[]): string {
 }
 
 /**
- * The path of a saved trace, without an extension. Variants of a protocol often have the same id:
- * the traces of each file but the first are named after it, too.
+ * The path of a saved trace, without an extension. If another spec with the same protocol id
+ * already has a trace there, the name of this spec's file is added.
  */
 function tracePath(
   folder: string,
@@ -242,7 +243,7 @@ function tracePath(
   return join(folder, [variant, ...parts].join('.'));
 }
 
-/** The spec of an existing trace file. It is among its first fields. */
+/** The `spec` field of an existing trace file. That field comes early in the file. */
 function specOfTrace(path: string): string | undefined {
   if (!existsSync(path) || !statSync(path).isFile()) return undefined;
   const [, text] = /^ {2}"spec": (".*"),$/m.exec(startOf(path)) ?? [];

@@ -20,15 +20,15 @@ import { clearScreen, writeOut } from './terminal.ts';
 export async function asksToWatch(typed: CheckInput): Promise<boolean> {
   if (typed.written.watch === undefined || typed.written.watch.value === false) return false;
   if (typed.argv.includes(flagOf(secondName('watch')))) return true;
-  // A file with an error is watched until it has none.
+  // Ignore an error in the file, so that it can be watched until the error is fixed.
   const found = await findSpec(typed.argument, {}, false).catch(() => undefined);
   const isParameter = found !== undefined && Object.hasOwn(found.protocol.parameters, 'watch');
   return !isParameter && typed.options.watch === true;
 }
 
 /**
- * How often the files are looked at. A change counts once two looks agree: editors write in several
- * steps.
+ * The interval for polling the files. A change counts once two polls agree, because editors write a
+ * file in several steps.
  */
 const lookEveryMs = 40;
 
@@ -84,8 +84,8 @@ function startCheck(argv: readonly string[]): ChildProcess {
 }
 
 /**
- * Calls `check` now and after each change. The files are known by then, so that no change falls in
- * between.
+ * Calls `check` now and after each change. The files are listed and stamped before each call, so
+ * that no change is missed.
  */
 async function watchFiles(typed: CheckInput, check: () => void): Promise<never> {
   const file = resolve(splitSpec(typed.argument).path);
@@ -103,7 +103,7 @@ async function watchFiles(typed: CheckInput, check: () => void): Promise<never> 
       plugins: isClone ? [specSources] : [],
       logLevel: 'silent',
     });
-    // A missing file may appear in its folder.
+    // After a bundling error, also watch the folders, because a missing file may appear there.
     const more = isWhole ? given : [...paths, ...files.map((path) => dirname(path))];
     paths = [...new Set([...files, ...more])];
     // If the set of files has changed, or a file was written in the meantime, list the files again.
@@ -113,7 +113,10 @@ async function watchFiles(typed: CheckInput, check: () => void): Promise<never> 
   }
 }
 
-/** Follows the import of a bundled spec to its sources. */
+/**
+ * An esbuild plugin that resolves the import of a bundled spec to its source file, so that this
+ * file is watched.
+ */
 const specSources: Plugin = {
   name: 'sources of specs',
   setup: (bundling) => {

@@ -9,7 +9,7 @@ import { endWhenPrinted } from './exit.ts';
 import { reportFailure } from './failure.ts';
 
 process.once('message', () => {
-  // The file may import a bundled spec.
+  // Rebuild the bundled specs if they are stale, because the watched file may import one.
   void updateBuild('specs').then(
     () => import('./start.ts'),
     (error: unknown) => endWhenPrinted(reportFailure(error)),

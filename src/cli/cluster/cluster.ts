@@ -17,7 +17,9 @@ import { textOptions, versionText, writeOut } from '../terminal.ts';
 import type { AsyncCheckOptions, CheckOptions } from '../../searches/options.ts';
 import type { CheckOutcome } from '../../check/result.ts';
 
-/** A job, and the part of it that this process takes. */
+/**
+ * A check that runs on several machines (a job), and the share of it that this process searches.
+ */
 export interface ClusterShare extends Cluster {
   /** The number of shards that this process searches, each in a thread. */
   readonly workers: number;
@@ -30,7 +32,7 @@ const excluded = ['stuck', 'ignored', 'restore'] as const;
 export function clusterOf(given: CheckInput, protocol: Protocol): ClusterShare | undefined {
   const url = given.options.cluster;
   const job = given.options.job;
-  // `--shards` can be a parameter of the spec.
+  // If the spec has a parameter named `shards`, this option is called `--cluster-shards`.
   const countName = Object.hasOwn(protocol.parameters, 'shards') ? 'clusterShards' : 'shards';
   const shardCount = given.options.clusterShards ?? given.options.shards;
   if (url === undefined) {
@@ -106,7 +108,7 @@ export async function searchInCluster(
     isDecided = outcome.ending !== 'interrupted';
     return { outcome, isPrinted };
   } catch (error) {
-    // All processes find the same error in a spec.
+    // An error in the spec is a final result, because every process finds the same one.
     isDecided = error instanceof SpecError;
     throw error;
   } finally {
@@ -151,7 +153,7 @@ function noShard({ shardCount, job }: Cluster): FaultlineError {
 const lookEveryMs = 3000;
 const remindEveryMs = 60_000;
 
-/** Tells the user now and then what the job waits for. */
+/** Periodically tells the user which shards the distributed check is waiting for. */
 function remind(link: ClusterLink, say: (text: string) => void): NodeJS.Timeout {
   let before = '';
   let said = '';
@@ -177,7 +179,7 @@ function waitingText(vacant: readonly number[] | undefined, shardCount: number):
   return `${joined} of ${shardCount} shards ${joined === 1 ? 'has' : 'have'} a process. Run the same command again for ${shardsText(vacant)}, here or on another machine.`;
 }
 
-/** `shard 1`, or `shards 1, 3 and 4`. */
+/** Names shards for a message, counting from 1: `shard 1`, or `shards 1, 3 and 4`. */
 function shardsText(shards: readonly number[]): string {
   const numbers = shards.map((shard) => shard + 1);
   if (numbers.length === 1) return `shard ${numbers[0]}`;
@@ -201,7 +203,10 @@ export type FromShardThread =
   | { readonly shard: number | undefined }
   | { readonly error: Pick<FaultlineError, 'code' | 'problem' | 'fix'> };
 
-/** The options that threads can receive. Each thread has a part of the memory. */
+/**
+ * The task to send to each shard thread: the options that can be serialized, with an equal share of
+ * the memory limit.
+ */
 function taskOf(
   spec: string,
   options: AsyncCheckOptions,
@@ -234,7 +239,10 @@ class ShardThreads {
     this.#shards = Promise.all(this.#workers.map((worker) => this.#shardOf(worker)));
   }
 
-  /** The shards of the threads, once they have joined. There may be fewer than threads. */
+  /**
+   * The shards that the threads have claimed, once all have joined the job. A thread may find no
+   * free shard.
+   */
   async shards(): Promise<readonly number[]> {
     const shards = await this.#shards;
     return shards.filter((shard) => shard !== undefined).sort((one, other) => one - other);

@@ -21,7 +21,7 @@ export interface Cluster {
 /** A connection to the other processes of a job. */
 export interface ClusterLink extends ShardLink {
   /**
-   * Whether the search should wait, because much is still to be sent.
+   * Whether the search should wait, because too many outgoing messages are unconfirmed.
    *
    * @throws FaultlineError `FL408` if the server refuses what is sent.
    */
@@ -29,7 +29,8 @@ export interface ClusterLink extends ShardLink {
   /** The shards that no process works on. Undefined if the server doesn't answer. */
   readonly vacantShards: () => Promise<readonly number[] | undefined>;
   /**
-   * Leaves when the result is known. The process that leaves last removes the stream.
+   * Leaves the job once its result is known. The last process to leave deletes the job's NATS
+   * stream.
    *
    * @param shards - The shards that this process and its threads have searched.
    */
@@ -45,7 +46,10 @@ const wrongLastSequence = 10_071;
 const unsentMax = 64;
 /** The number of messages to read ahead. */
 const readAheadMax = 64;
-/** The maximum number of bytes that a frame needs besides its integers. */
+/**
+ * The maximum number of bytes that a batch of states for another shard (a frame) needs besides its
+ * packed integers.
+ */
 const headBytesMax = 1000;
 /**
  * The errors of a message that is refused for good: the stream is full, for example, or the message
@@ -60,8 +64,8 @@ const answerMsMax = 5000;
 /**
  * Joins a job, and takes a shard that no process works on.
  *
- * One stream keeps all notes and frames, so that a process that replaces another one can read them
- * again.
+ * One NATS stream keeps all control messages (notes) and batches of states (frames), so that a
+ * process that replaces another one can read them again.
  *
  * @param firstShard - Shards before this one are left to others.
  * @returns Undefined if every shard has a process.
@@ -131,8 +135,9 @@ export async function connectCluster(
 }
 
 /**
- * Watches for what the server refuses. It doesn't answer such a request, so the refusal would look
- * like a timeout, or like a shard that has a process.
+ * Records the first request that the NATS server refuses for lack of permission. The server doesn't
+ * answer such a request, so the refusal would otherwise look like a timeout, or like a shard that
+ * is taken.
  */
 function firstRefusal(connection: NatsConnection): () => Error | undefined {
   let first: Error | undefined;
@@ -237,7 +242,8 @@ interface Server {
 /**
  * Claims the first shard that no process works on.
  *
- * The server accepts a claim only if the last one is still the one that this process knows.
+ * A claim is a compare-and-set: the server accepts it only if no other process has claimed the
+ * shard since this process last looked.
  */
 async function claimShard(
   { prefix, stream, shardCount }: Place,
@@ -339,8 +345,8 @@ class NatsLink implements ClusterLink {
 
   tell(note: Note): void {
     this.#enqueue(async () => {
-      // Wait for the earlier frames first, so that a process that reads this note can also read
-      // them.
+      // Wait until the earlier batches of states are stored, so that a process that reads this
+      // control message can also read them.
       await Promise.all(this.#unconfirmed);
       this.#unconfirmed = [];
       await this.#publish('notes', Buffer.from(JSON.stringify(note)));
@@ -389,7 +395,7 @@ class NatsLink implements ClusterLink {
   }
 
   async finish(shards: readonly number[]): Promise<void> {
-    // The result is known, so it doesn't wait long for a server that is gone.
+    // The result is already known, so don't wait long for a server that may be gone.
     await Promise.race([this.#markFinished(shards).catch(() => undefined), delay(answerMsMax)]);
     await this.leave();
   }
@@ -399,7 +405,7 @@ class NatsLink implements ClusterLink {
     await this.#server.connection.close();
   }
 
-  /** Tells that shards are finished, and removes the stream after the last one. */
+  /** Announces that these shards are finished, and deletes the NATS stream once all shards are. */
   async #markFinished(shards: readonly number[]): Promise<void> {
     await this.#sending;
     for (const shard of shards) await this.#publish(`left.${shard}`, Buffer.of());
@@ -487,7 +493,10 @@ class Inbox<Message> {
   }
 }
 
-/** A frame as bytes: the length of the rest as JSON, the rest, and its words. */
+/**
+ * Serializes a batch of states: the length of a JSON header, that header with all fields but
+ * `words`, and then `words`.
+ */
 function bytesOf({ words, ...rest }: Frame): Uint8Array {
   const head = Buffer.from(JSON.stringify(rest));
   const length = Buffer.alloc(4);

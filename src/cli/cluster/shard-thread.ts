@@ -13,7 +13,7 @@ const { spec, properties, options, cluster } = workerData as ShardTask;
 const tell = (message: FromShardThread) => parentPort?.postMessage(message);
 try {
   const protocol = withProperties((await findSpec(spec)).protocol, properties);
-  // The first shard is for a main thread, which prints the result.
+  // Leave shard 0 to a main thread, because the process with that shard prints the result.
   const link = await connectCluster(cluster, 1);
   tell({ shard: link?.shard });
   if (link !== undefined)
@@ -21,6 +21,6 @@ try {
 } catch (error) {
   if (!(error instanceof FaultlineError)) throw error;
   const { code, problem, fix } = error;
-  // All processes find the same error in a spec.
+  // Don't report an error in the spec: every process finds the same one, including the main thread.
   if (!(error instanceof SpecError)) tell({ error: { code, problem, fix } });
 }

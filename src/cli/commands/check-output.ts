@@ -82,7 +82,10 @@ export async function printCheck(
   if (output.format !== 'json') sayWhatElseMayFinish(result, chosen, stream);
 }
 
-/** Whether to print a summary. For a machine, there is only one text. */
+/**
+ * Whether to print the summary instead of the full result. The check of a single machine has no
+ * summary.
+ */
 function isBrief({ machine }: Protocol, given: CheckInput): boolean {
   return machine === undefined && given.options.verbose !== true;
 }
@@ -126,7 +129,7 @@ async function printResult(
   }
 }
 
-/** The field that the command adds to the JSON of the library. */
+/** The field that the command adds to the JSON result that the library produces. */
 interface Skipped {
   /** The names of the properties that `--only` leaves out. Present only if there are some. */
   readonly skipped?: readonly string[];
@@ -160,7 +163,7 @@ function reportStream({ format }: Output): NodeJS.WriteStream {
   return isExchangeFormat(format) ? process.stderr : process.stdout;
 }
 
-/** What the reader may want to do next. */
+/** Suggests a command to run next. */
 function nextStepText(
   result: ExplainedCheck,
   given: CheckInput,
@@ -190,7 +193,10 @@ function nextStepText(
   return hint && `\n${hint}`;
 }
 
-/** The command for the first mutation, if the protocol holds and has one. */
+/**
+ * The command that checks the protocol's first mutation. Undefined unless the protocol holds and
+ * has a mutation.
+ */
 function howToBreak({ verdict, model }: ExplainedCheck, given: CheckInput): string | undefined {
   const [mutation] = Object.keys(model.protocol.mutations);
   const isWhole = verdict === 'holds' && model.mutation === undefined;
@@ -203,7 +209,7 @@ function isNpmStart({ argv }: CheckInput): boolean {
   return process.env.npm_lifecycle_event === 'start' && argv.length <= 2;
 }
 
-/** The same check of a single property. */
+/** The command line that repeats this check for a single property. */
 function weaknessCommand({ model }: ExplainedCheck, given: CheckInput, property: string): string {
   const only = flagFor('only', model.protocol.parameters);
   if (isNpmStart(given)) return `npm start -- ${only} ${property}`;
@@ -236,7 +242,7 @@ function argvWithout(
     .map(withoutPassword);
 }
 
-/** Tells how a check that has ended early goes on. */
+/** Prints how to continue a check that has ended early. */
 function sayHowToContinue(
   result: ExplainedCheck,
   saves: FinishedCheck['saves'],
@@ -268,7 +274,10 @@ function sayHowToContinue(
  */
 const largeStatesMin = 10_000;
 
-/** Names the flags that have kept other searches from helping one that didn't finish. */
+/**
+ * After an unfinished search, prints the flags that have ruled out other search strategies, one of
+ * which might have finished.
+ */
 function sayWhatElseMayFinish(
   { isExplored, ending, distinctStates, model }: ExplainedCheck,
   { alone }: SearchChoice,
@@ -285,7 +294,8 @@ function sayWhatElseMayFinish(
 
 /** How to continue a check from its checkpoint. Undefined if it is decided. */
 function continuation({ ending, frontier, aging, isExplored }: ExplainedCheck): string | undefined {
-  // Only the search up to the default horizon has a checkpoint.
+  // Only the search with the default limit on ticks is checkpointed, and that search has finished.
+  // The later search over all time can't be resumed.
   if (aging !== undefined && isExplored && frontier === 0) return undefined;
   const repeat = 'run the same command with --resume';
   if (ending === 'statesMax') return `${repeat} and a higher --states-max`;

@@ -14,8 +14,9 @@ import { explainTrace } from '../../traces/simulation/explain-trace.ts';
 import { writeLine, type CheckRequest } from './check-output.ts';
 
 /**
- * Returns a function that replaces the counterexample of a property by the first of its textbook
- * runs that fits the model. JSON and `--verbose` keep the counterexample that the search has found.
+ * Returns a function that replaces a property's counterexample by the first well-known
+ * counterexample in the protocol's `textbookRuns` that fits the model. JSON and `--verbose` keep
+ * the counterexample that the search has found.
  */
 export function preferringTextbookRuns(request: CheckRequest) {
   const {
@@ -26,8 +27,8 @@ export function preferringTextbookRuns(request: CheckRequest) {
   const known = new Map<string, Trace | undefined>();
   const firstFitting = (property: PropertyResult, found: Trace) =>
     textbookTrace(found, { spec, property }, ({ title }, { problem }) => {
-      // A textbook run that doesn't fit the model is only worth a message if its slide was
-      // requested.
+      // Only mention that a declared textbook run doesn't fit the model if the user has asked for
+      // its picture.
       if (output.format === 'svg')
         writeLine(
           process.stderr,
@@ -53,8 +54,8 @@ function showsTextbookRuns({ given, output }: CheckRequest): boolean {
 }
 
 /**
- * The limit on states for the short search that accompanies a replayed violation, because the
- * audits need the steps of a search.
+ * The limit on states for the short search that runs after a textbook run has already shown the
+ * violation. That search only supplies steps for the tests that look for mistakes in the spec.
  */
 const shortStatesMax = 500;
 
@@ -114,7 +115,8 @@ function replayedViolation(model: Model, name: string, spec: string): LedgerEntr
   if (trace === undefined || trace.cycle !== undefined) return undefined;
   const { constraint = () => true } = model.protocol;
   if (!endOf(trace).path.every((step) => step.satisfies(constraint))) return undefined;
-  // In whole ticks, a deadlock may only be a suspicion, which a finer search could dismiss.
+  // A deadlock with time in whole ticks may disappear with shorter ticks, so it may not count as a
+  // proven violation.
   const entry = onGrid(
     { kind: 'run', property: name, by: 'plain', trace, isShortest: false },
     model,

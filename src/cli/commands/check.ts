@@ -85,8 +85,8 @@ interface SearchSetup {
 }
 
 /**
- * Reads and checks the options of the search. What few checks need is loaded for them only: the
- * others start faster.
+ * Reads and validates the options of the search. Code that few checks need is imported on demand,
+ * so that other checks start faster.
  */
 async function setUpSearch({ given, found, protocol, output }: CheckRequest): Promise<SearchSetup> {
   const { written } = given;
@@ -115,8 +115,8 @@ async function setUpSearch({ given, found, protocol, output }: CheckRequest): Pr
 }
 
 /**
- * Runs the plan. The traces are saved before the result is explained, because that can fail or take
- * long.
+ * Runs the searches of a check. The traces are saved before the result is explained, because
+ * explaining can fail or take long.
  */
 async function checkAndSave(request: CheckRequest, { chosen, options, cluster }: SearchSetup) {
   const { found, protocol, output } = request;
@@ -170,7 +170,10 @@ function savedBy(checkpoint: unknown, cluster: unknown): FinishedCheck['saves'] 
   return cluster === undefined ? 'none' : 'cluster';
 }
 
-/** @throws FaultlineError `FL601` if a protocol is to be restored like a machine. */
+/**
+ * @throws FaultlineError `FL601` if `--restore` is given for a protocol. It only applies to a
+ *   single machine.
+ */
 function requireMachine({ protocol, spec }: FoundSpec, { restore }: CheckOptions): void {
   if (restore !== true || protocol.machine !== undefined) return;
   throw new FaultlineError(
@@ -193,7 +196,7 @@ function withAskedOnly(protocol: Protocol, given: CheckInput): Protocol {
   return withProperties(protocol, names);
 }
 
-/** The code that a checkpoint depends on. */
+/** The source code that a checkpoint depends on, so that a changed spec isn't resumed. */
 async function codeToSave(given: CheckInput): Promise<string | undefined> {
   if (given.options.checkpoint === undefined) return undefined;
   const { importedCode } = await import('../load/import-file.ts');
@@ -213,7 +216,7 @@ function limitsOf(given: CheckInput): AsyncCheckOptions {
     symmetry: given.options.symmetry,
     symbolic: given.options.symbolic,
     compareAll: given.options.compareAll,
-    // A guarded process may start no thread.
+    // A sandboxed process isn't allowed to start threads.
     workers: guard.isOn ? undefined : given.options.workers,
     timeMax: given.options.timeMax,
     stuck: given.options.stuck ?? 'warning',
@@ -240,7 +243,8 @@ function searchVisibly(
     const { columns } = textOptions(undefined, process.stderr);
     writeLine(process.stderr, `${growingLines(growth, flags.join(' and '), columns).join('\n')}\n`);
   }, afterMs);
-  // Where something grows, the search may never end, so an estimate of what is left would mislead.
+  // If part of the state keeps growing, the search may never end, so an estimate of the remaining
+  // time would mislead.
   const line = progressLine(process.stderr, (progress: CheckProgress, seconds) =>
     progressText(hint.isGrowing() ? { ...progress, remaining: undefined } : progress, seconds),
   );
@@ -261,7 +265,8 @@ function searchVisibly(
 }
 
 /**
- * The processor time after which a check reports what keeps growing. Most checks end before that.
+ * The processor time after which a check reports the parts of the state that keep growing. Most
+ * checks end before that.
  */
 const growthAfterMs = 5000;
 /**

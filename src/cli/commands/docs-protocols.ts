@@ -42,7 +42,7 @@ type VisibleOptions = (
 /**
  * Runs checks with lines of progress, until the end or Ctrl-C.
  *
- * @param act - Calls `erase` before it prints.
+ * @param act - Runs the checks. It must call `erase` to clear the progress lines before it prints.
  */
 export function withChecks<Result>(
   given: DocsInput,
@@ -125,7 +125,7 @@ async function documented(
   if (options.signal?.aborted === true)
     return { files: [], checked: 0, known: 0, interrupted: true, gaps: [] };
   const { commentedCharts } = await import('../load/project/commented-charts.ts');
-  // A bundled spec runs from the build, which has no comments.
+  // Read a bundled spec's comments from its source file, because the built file that runs has none.
   const source = results === undefined ? file : join(readme, '..', 'spec.ts');
   const written = await commentedCharts(source);
   const versions = [versionText().trim()];

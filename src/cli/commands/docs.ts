@@ -30,8 +30,9 @@ import type { DocsInput } from './docs-options.ts';
 import { documentInOrder, withChecks, type Wanted } from './docs-protocols.ts';
 
 /**
- * Sizes are explored up to a limit, but a mutation must be found: figure 8 of the Raft paper takes
- * 2,569,247 states and half a minute. Beyond these limits, searches take turns.
+ * The default limits on states. The check of a size may stop at its limit, but a mutation's bug
+ * must be found: figure 8 of the Raft paper takes 2,569,247 states and half a minute. Beyond these
+ * limits, other search strategies are tried in turn.
  */
 const defaultLimits = { statesMax: 200_000, mutationStatesMax: 5_000_000, search: 'auto' } as const;
 

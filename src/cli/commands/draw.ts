@@ -119,13 +119,13 @@ interface Drawing {
 interface DrawnChartJson extends ChartLayout {
   /** With `--automaton`: the sentences below the picture, which say what was searched. */
   readonly caption?: string;
-  /** With `--automaton` or `--coverage`: the search on which the picture rests. */
+  /** With `--automaton` or `--coverage`: the extent of the search that the picture is based on. */
   readonly explored?: ExploredJson;
 }
 
 /** The message flow between the roles, with the positions of all parts. */
 interface DrawnFlowJson extends FlowLayout {
-  /** The search on which the picture rests. */
+  /** The extent of the search that the picture is based on. */
   readonly explored: ExploredJson;
 }
 
@@ -285,8 +285,9 @@ async function chartOf(model: Model, { found, given }: Drawing): Promise<Drawn> 
 }
 
 /**
- * Chooses the function that outlines a machine. For a machine made from generated arguments or
- * variables, it shows delays as written or as unknown, like the machine's page.
+ * Chooses the function that extracts a machine's states and transitions for drawing. If the machine
+ * was made from generated arguments or environment variables, its delays may be made up. They are
+ * then shown as written in the source, or as unknown.
  */
 async function chooseOutliner({ protocol, file }: FoundSpec): Promise<typeof outlineWithCode> {
   const { madeWith, unloaded } = protocol.machine ?? {};

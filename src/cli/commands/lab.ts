@@ -46,7 +46,7 @@ export const labCommand: CommandRun<LabInput> = async (given) => {
   return exitCodes.holds;
 };
 
-/** Tells the page which address to print on homework. */
+/** Adds to the lab the address that it prints on homework sheets. */
 async function withStudentAddress(site: LabSite, url: string | undefined): Promise<LabSite> {
   if (url === undefined) return site;
   if (!URL.canParse(url) || !/^https?:/.test(url)) {

@@ -55,7 +55,7 @@ function firstUnnoticed({ mutants }: MutateResult) {
   return open.find(({ outcome }) => !('unreached' in outcome)) ?? open[0];
 }
 
-/** What to do about a survivor. */
+/** Advice on what to do about a mutant that no property has caught. */
 function hintLines(result: MutateResult, given: MutateInput, columns: number): readonly string[] {
   const survivor = firstUnnoticed(result);
   if (survivor === undefined) return [];

@@ -44,7 +44,7 @@ interface Replayed {
 
 /** The replayed trace, as a trace file. */
 interface ReplayJson extends TraceFile {
-  /** What was compared with the spec. Present only for a trace of another tool. */
+  /** What was compared with the spec. Present only for a trace that another tool has written. */
   readonly matched?: {
     /** The number of states in the other tool's trace. */
     readonly states: number;
@@ -170,7 +170,8 @@ async function replayForeign(typed: ReplayInput, itf: ItfTrace): Promise<Replaye
   );
   const property = violated && { ...violated, verdict: 'violated' as const };
   const { length } = itf.states;
-  // The states differ, but only in what isn't compared.
+  // The trace's states differ only in variables that weren't compared with the model, so the replay
+  // shows nothing.
   const isEmpty = violated === undefined && trace.steps.length === 0 && !isConstant(itf);
   const ignored = notCompared.map((name) => {
     const meant = nearest(name.slice(name.lastIndexOf(':') + 1), comparable);
@@ -211,8 +212,8 @@ async function refuseChoices(given: ReplayInput): Promise<void> {
 const ownOptions = ['spec', 'format', 'theme', 'json', 'mermaid', 'ascii', 'color'] as const;
 
 /**
- * A run of a machine may have been saved without a compiler, and then has generated values outside
- * their types.
+ * Replays a trace, and on failure tries again without the machine's TypeScript types. A trace that
+ * was saved without a compiler may have generated values that don't fit these types.
  */
 async function replayIn<Result>(
   { protocol, spec, notes }: FoundSpec,

@@ -165,7 +165,7 @@ interface Screen {
   readonly chaos: (event: ChaosEvent, isOver: boolean) => void;
 }
 
-/** Draws the run while it happens, if there is a terminal to watch. */
+/** Draws the run while it happens, if the output is a terminal. */
 function screenOf(followed: FollowedRun, given: RunInput, live: LabRun | undefined): Screen {
   const options = textOptions(given);
   const { stdout } = process;
@@ -180,7 +180,8 @@ function screenOf(followed: FollowedRun, given: RunInput, live: LabRun | undefin
     event: (event) => {
       const steps = followed.take(event);
       live?.add(steps);
-      // Only the latest steps are kept, and no earlier messages: a run can go on for days.
+      // Keep only the latest steps, and drop the earlier messages, because a run can go on for
+      // days.
       const latest = {
         model: followed.model,
         initial: 0,

@@ -61,8 +61,8 @@ function converse(session: SimulationSession): Promise<ExitCode> {
   return new Promise((resolve) => {
     let code: ExitCode = exitCodes.holds;
     /**
-     * Computes something that Ctrl-C can interrupt, even in a guard that never returns, when no
-     * listener runs.
+     * Runs a computation with the default handling of Ctrl-C, which ends the process. A listener
+     * would never run if a chart's guard loops forever.
      */
     const endable = <Value>(compute: () => Value): Value => {
       process.removeListener('SIGINT', interrupt);

@@ -19,7 +19,8 @@ import type { WalkInput } from './walk-options.ts';
 
 /** `faultline walk`. */
 export const walkCommand: CommandRun<WalkInput> = async (typed) => {
-  // The libraries of a program may keep a clock while they load.
+  // Wrap the clock functions before the spec is loaded, because a library may save a reference to
+  // them while it loads.
   wrapBeforeLibraries();
   const open = await openSpec(typed);
   const { found, given } = open;
@@ -34,8 +35,8 @@ export const walkCommand: CommandRun<WalkInput> = async (typed) => {
   makeFolder(folder);
   const started = performance.now();
   const isLive = needsLiveRuns(model);
-  // Programs may share a server, and the values that are made up for a single machine depend on
-  // time.
+  // Use no workers for `program` roles, which may share a real server, or for a single machine,
+  // whose generated payloads depend on a time limit.
   const service =
     isLive || protocol.machine !== undefined
       ? undefined

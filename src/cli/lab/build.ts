@@ -124,8 +124,8 @@ async function storyFiles(): Promise<LabFiles> {
 /**
  * Bundles a spec and its lessons into one module, and gives the checker its compiled kernel.
  *
- * Charts show the names of functions, so those of specs are kept. In other code they are not:
- * naming each new function took a sixth of the time to show a step.
+ * Function names are kept in specs, because charts show them. They aren't kept in other code, where
+ * naming each new function would take a sixth of the time to show a step.
  */
 function specModules(top: string, forSpecs: string): Plugin {
   return {
@@ -141,7 +141,7 @@ function specModules(top: string, forSpecs: string): Plugin {
         const bytes = `Uint8Array.fromHex('${kernelCode.toHex()}')`;
         return { contents: `export const kernelCode = ${bytes};` };
       });
-      // The lab never asks for a profile, so it never imports this.
+      // Replace the profiler by a stub, because the lab never asks for a profile.
       bundling.onLoad({ filter: /[\\/]check[\\/]coverage[\\/]profile\.ts$/ }, () => ({
         contents: 'export {};',
       }));
@@ -179,7 +179,8 @@ function lessonFiles(folder: string): readonly string[] {
 }
 
 async function listSpec({ spec, protocol, results }: FoundSpec): Promise<ListedSpec> {
-  // The recorded answer is only true of the behavior for which it was recorded.
+  // Use the results in `results.json` only if the spec still behaves as it did when they were
+  // recorded.
   const isRecorded = results !== undefined && readRecorded(results) !== undefined;
   const { sizes, opening, sentencesHash }: Results = isRecorded
     ? (JSON.parse(readFileSync(results, 'utf8')) as Results)

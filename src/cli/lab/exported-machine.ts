@@ -5,8 +5,8 @@ type Exports = Readonly<Record<string, unknown>>;
 type Chart = Parameters<typeof Faultline.protocolOfMachine>[0];
 
 /**
- * Converts the machine in a user's file to a protocol, like the command does. This runs in the lab:
- * see `embedded-scripts.ts`.
+ * Converts the machine in a user's file to a protocol, as `faultline check` does. This runs in the
+ * lab: see `embedded-scripts.ts`.
  *
  * @param library - The copy of Faultline that the page has loaded.
  * @param hiddenExport - The export with the machines that the file only uses itself.

@@ -5,9 +5,9 @@ import { nodesIn } from '../../engine/functions/function-source.ts';
 /**
  * Compiles a TypeScript module so that its functions keep their names when it is minified.
  *
- * For that, esbuild wraps each function in `__name(…, "name")`. The value of a property needs no
- * wrapper, because it is named after its key, which the minifier keeps. Most functions of a spec
- * are such values.
+ * For that, esbuild wraps each function in `__name(…, "name")`. A function that is the value of an
+ * object property needs no wrapper, because it is named after its key, which the minifier keeps.
+ * Most functions of a spec are such values.
  */
 export async function compileKeepingNames(source: string, target: string): Promise<string> {
   const { code } = await transform(source, { loader: 'ts', keepNames: true, target });

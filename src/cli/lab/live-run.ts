@@ -19,7 +19,7 @@ export interface LabRun {
   readonly address: string;
   /** Adds steps to the page. */
   add(steps: readonly TraceStep[]): void;
-  /** The run has ended. The page keeps its steps. */
+  /** Tells the page that the run has ended. The page keeps showing its steps. */
   end(): void;
   close(): void;
 }

@@ -3,7 +3,7 @@ import { packageFolder } from '../../base/package-files.ts';
 import { saveLab } from './archive.ts';
 import { buildLab } from './build.ts';
 
-// The part `lab` of `npm run build`.
+// The script with which `npm run build` builds the lab.
 try {
   saveLab(await buildLab(packageFolder));
 } catch (error) {

@@ -12,7 +12,7 @@ import type { LabFiles } from './archive.ts';
 
 /** The path of the user's own spec in the lab. */
 export const ownModule = 'own/spec.js';
-/** The path of the text in the editor, as a module. */
+/** The path at which the lab serves the editor's unsaved text as a module. */
 export const draftModule = 'own/draft.js';
 
 /**
@@ -52,7 +52,7 @@ export async function ownFiles(found: FoundSpec, isWatched: boolean): Promise<La
   }
 }
 
-/** The address of the user's own spec in the files that it adds. */
+/** The URL of the module with the user's own spec, read from the `specs.json` among these files. */
 export function ownAddress(files: LabFiles): string {
   const [own] = JSON.parse(files.get('specs.json') ?? '[]') as readonly ListedSpec[];
   return own?.module ?? ownModule;
@@ -75,7 +75,8 @@ export function ownBundle(found: Pick<FoundSpec, 'protocol' | 'file' | 'notes'>,
       ? { entryPoints: [entry] }
       : { stdin: { contents: machineModule(found), resolveDir: dirname(file) } }),
     write: false,
-    // Nothing is written there, but the source map names the files from this folder.
+    // No file is written. This path only sets the folder that the source map's paths are relative
+    // to.
     outfile: join(dirname(file), basename(draft === undefined ? ownModule : draftModule)),
     sourcemap: 'linked',
     plugins: [sharedModules, ...browserPlugins(file, draft)],

@@ -20,7 +20,8 @@ export type RebuildResult =
   | { readonly kind: 'built'; readonly files: readonly (readonly [path: string, text: string])[] }
   | { readonly kind: 'failed'; readonly problem: string };
 
-// Loads a new version of a user's spec, apart from the server: it may end or block the process.
+// This process loads a new version of a user's spec. It is separate from the lab's server, because
+// the spec may exit or block the process.
 process.on('disconnect', () => endAtOnce(exitCodes.holds));
 const { spec, notes } = (await json(process.stdin)) as RebuildTask;
 process.send?.(await rebuilt(), () => endAtOnce(exitCodes.holds));

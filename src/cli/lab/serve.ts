@@ -114,7 +114,7 @@ function answer(
   }
   const act = method === 'POST' ? requests?.get(url.slice(1)) : undefined;
   if (act !== undefined) {
-    // Any page on the web can send a request to this machine, but only with its own origin.
+    // Any web page can send a request to localhost, but it can't forge the `Origin` header.
     if (headers.origin !== `http://${headers.host}`) {
       refuse(403, 'Only a page of the lab may send this.\n');
       return;

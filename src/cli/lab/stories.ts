@@ -42,8 +42,8 @@ export async function storyOf(id: string): Promise<Story | undefined> {
 }
 
 /**
- * A story as a page of its own. It loads in an instant, and leads to the rest of its lesson, or
- * else of its course.
+ * The HTML of a standalone page for a story. The page loads quickly, and links to the rest of the
+ * lesson, or else to the rest of the course.
  */
 export function storyPage({ protocol, lesson, stage, path, from }: Story): string {
   const { course, number = 1, next } = placeInCourse(lesson.id) ?? {};

@@ -81,7 +81,7 @@ export function watchSpec(found: FoundSpec, site: LabSite): WatchedSpec {
   };
 }
 
-/** How often the files are compared with the known ones, in milliseconds. */
+/** The interval at which the watched files are checked for changes, in milliseconds. */
 const pauseMs = 250;
 
 /**
@@ -113,8 +113,8 @@ function watch(found: FoundSpec, known: string | undefined, changed: () => void)
     // the meantime.
     if (next.join() !== paths.join()) stamps = undefined;
     paths = next;
-    // Compare the times too: a file with its old text may have been empty while the last version
-    // was built.
+    // Compare the timestamps too. A file that has its old text again may have been empty, in the
+    // middle of a save, while the last version was built.
     const isSame = bundled.version === version && stampOf(sources.files) === sources.stamps;
     version = bundled.version;
     sources = { files: bundled.files, stamps: stampOf(bundled.files) };
@@ -147,13 +147,16 @@ function startRebuild(task: RebuildTask, tell: (result: RebuildResult) => void):
     clearTimeout(limit);
     // The child was killed because a newer version of the spec has replaced its task.
     if (child.killed && result === undefined) return;
-    // A spec that ends the process is reported on stderr.
+    // If the spec has ended the process, there is no result, and the reason is on stderr.
     tell(result ?? { kind: 'failed', problem: printed.trim() });
   });
   return child;
 }
 
-/** What the editor of the page may ask: only about the file with which the command was started. */
+/**
+ * The requests with which the lab's editor reads, checks and saves a file. They only give access to
+ * the file that the command was started with.
+ */
 function fileRequests(found: FoundSpec, files: Map<string, string>): Services['requests'] {
   const { file } = found;
   let drafts = 0;

@@ -15,10 +15,13 @@ import { decodeText } from '../../report/decode-text.ts';
 import { userFiles } from './user-files.ts';
 import { requireXStateOf } from './xstate-version.ts';
 
-/** An ES module. */
+/** A user's file and its imports, bundled into one ES module. */
 export interface Bundle {
   readonly text: string;
-  /** The start of the text, which defines what the code needs. It has no line break. */
+  /**
+   * The start of `text`, which defines helpers such as `require` for the bundled code. It has no
+   * line break.
+   */
   readonly prelude: string;
   /** The part of the text that comes from the user's files. */
   readonly code: string;
@@ -59,7 +62,7 @@ export async function bundleFile(path: string, gaps?: Gaps): Promise<Bundle> {
     // These are Node's export conditions. Without a list, esbuild adds "module", which Node doesn't
     // know.
     conditions: ['node', 'module-sync'],
-    // A chart shows the names of the functions in it.
+    // Keep the names of functions, because pictures of charts show them.
     keepNames: true,
     jsx: 'automatic',
     sourcemap: 'external',
@@ -146,9 +149,9 @@ export function browserPlugins(path: string, draft?: string): readonly Plugin[] 
 }
 
 /**
- * CommonJS that is bundled loads packages with `require`, which an ES module lacks. Vite's
- * `import.meta.glob` mostly lists pictures and pages, which no machine depends on: it finds none.
- * `$resolve` is `import.meta.resolve` for any importer.
+ * The code that defines three helpers for a bundle. `require` lets bundled CommonJS load packages.
+ * `$glob` replaces Vite's `import.meta.glob` and finds nothing, because it mostly lists pictures
+ * and pages, which no machine depends on. `$resolve` is `import.meta.resolve` for any importer.
  */
 function requireFrom(path: string): string {
   const from = JSON.stringify(pathToFileURL(path).href);
@@ -221,7 +224,8 @@ const missingImports = ({ broken }: Gaps): Plugin => ({
 const index = moduleUrl('index');
 
 /**
- * The part of `index` that declares protocols. The command has loaded it already, unlike the rest.
+ * The URL of the part of Faultline's API that specs use to declare protocols. The command has
+ * already loaded this part, unlike the rest.
  */
 const forSpecs = moduleUrl('api/for-specs');
 
@@ -239,8 +243,8 @@ async function withSmallLibrary(code: string): Promise<string> {
 }
 
 /**
- * Faultline and XState are those of the running command, and so is whatever else lies in
- * Faultline's folder.
+ * An esbuild plugin that resolves Faultline, XState and anything else in Faultline's folder to the
+ * copies that the running command uses.
  *
  * @param users - Collects the files that import XState.
  */
@@ -257,7 +261,7 @@ const sharedPackages = (users: Set<string>): Plugin => ({
           : { path: url, external: true };
       },
     );
-    // What CommonJS requires becomes an import, because the bundle is an ES module.
+    // Turn a `require` of a shared package into an import, because the bundle is an ES module.
     bundling.onLoad({ filter: /./, namespace: 'shared' }, ({ path }) => ({
       contents: `export * from ${JSON.stringify(path)};`,
     }));
@@ -284,8 +288,8 @@ const asked = Symbol('asked');
 const inPackage = /[\\/]node_modules[\\/]/;
 
 /**
- * Finds packages. Node loads them itself, unless they are TypeScript or have another copy of
- * XState; a browser has to get them with the file.
+ * An esbuild plugin that decides which packages to bundle. For Node, only those that are TypeScript
+ * or have their own copy of XState are bundled. For a browser, all are.
  */
 function packagesFor(host: 'node' | 'browser'): Plugin {
   return {
@@ -293,7 +297,7 @@ function packagesFor(host: 'node' | 'browser'): Plugin {
     setup: (bundling) => {
       bundling.onResolve({ filter: /^[^./]/ }, async (args) => {
         const { path, kind, importer, resolveDir } = args;
-        // The filter lets the absolute paths of Windows pass.
+        // The plugin's filter also matches absolute Windows paths, which aren't packages.
         if (args.pluginData === asked || kind === 'entry-point' || isAbsolute(path))
           return undefined;
         // SvelteKit generates `$app/*` and `$env/*`, and `vscode` exists only inside the editor.
@@ -386,7 +390,7 @@ function packageIn(folder: string): PackageJson | undefined {
 
 /**
  * The files that an import such as `@/cart` can mean. esbuild reads the `paths` of the nearest
- * tsconfig.json, but those of Vite's templates are in a tsconfig.app.json to which it refers.
+ * tsconfig.json, but Vite's templates declare `paths` in a referenced tsconfig.app.json.
  */
 async function aliasedFiles(path: string, from: string): Promise<readonly string[]> {
   const { createPathsMatcher, getTsconfig, parseTsconfig } = await import('get-tsconfig');
@@ -402,8 +406,8 @@ async function aliasedFiles(path: string, from: string): Promise<readonly string
 }
 
 /**
- * Undefined if a tsconfig.json can't be read, as when it extends a file that Nuxt or SvelteKit
- * hasn't generated yet.
+ * Returns the result of `read`, or undefined if a tsconfig.json is invalid, as when it extends a
+ * file that Nuxt or SvelteKit hasn't generated yet.
  */
 function unlessInvalid<Result>(read: () => Result): Result | undefined {
   try {

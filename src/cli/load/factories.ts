@@ -1,4 +1,7 @@
-/** Only a guarded process may call a factory: a function of the user's that makes a machine. */
+/**
+ * Detects factories: functions in the user's file that make a machine. Only a guarded process,
+ * which blocks the side effects of the user's code, may call one.
+ */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { FaultlineError } from '../../base/errors.ts';
@@ -34,7 +37,10 @@ export class UnguardedFactoryError extends FaultlineError {
   }
 }
 
-/** The fix for a function that Faultline can't call: the user calls it. */
+/**
+ * The advice in an error about a factory that Faultline can't call: the user should call it and
+ * export the machine.
+ */
 export function exportMachineFix(path: string, factory: string, verb: 'check' | 'use'): string {
   const [name, what] = factory === 'default' ? ['make', 'make'] : [factory, `{ ${factory} }`];
   return `create a file with these two lines, and ${verb} that file: import ${what} from './${basename(path)}'; export const machine = ${name}(…);`;

@@ -1,16 +1,16 @@
-// The guard keeps the user's code from changing anything, and collects what it tried. Node's
-// permission model is the guarantee: see processes/permissions.ts. The stubs in guarded-files.ts
-// and guarded-system.ts only let such code go on.
+// The guard is a sandbox that keeps the user's code from changing anything, and records what the
+// code tried. Node's permission model enforces it: see processes/permissions.ts. The stubs in
+// guarded-files.ts and guarded-system.ts only let the code continue where Node would throw.
 import { cannotWrite } from '../../base/errors.ts';
 import { dropSystemPermissions } from './processes/permissions.ts';
 
-/** Something that guarded code tried to do. */
+/** A side effect that the user's code tried, and that the sandbox blocked. */
 export interface BlockedAttempt {
   /**
    * The file and line that tried, such as `src/seed.ts:5`, or only the file that was being loaded.
    */
   readonly place: string;
-  /** The file that was being loaded, if it is another one. */
+  /** The file that was being loaded, if it isn't the file in `place`. */
   readonly loaded?: string;
   /** What the code tried to use. */
   readonly kind: 'file' | 'process' | 'network' | 'addon';
@@ -23,8 +23,9 @@ export const guard = {
   /** Whether the process runs under the permission model. */
   isOn: false,
   /**
-   * Whether the process is guarded in order to call the factory of a single file. Unlike in a
-   * worker, that file's top level may use the system.
+   * Whether the process is sandboxed in order to call a function that makes a single file's
+   * machine. That file's top level may then start processes and use the network, which it can't in
+   * a worker.
    */
   isForFactory: false,
   /**
@@ -34,8 +35,8 @@ export const guard = {
    */
   guardsOnlyFiles: false,
   /**
-   * Whether the file's top level has started a process or used the network, so that a fully guarded
-   * copy of the file would differ.
+   * Whether the file's top level has started a process or used the network. A second load with
+   * these blocked might then give another result.
    */
   hasUsedSystem: false,
   /**
@@ -49,7 +50,7 @@ const running = { withoutStubs: false, commandFiles: false, factory: false };
 const attempts = new Map<string, BlockedAttempt>();
 let listener: ((attempt: BlockedAttempt) => void) | undefined;
 
-/** Whether the running code gets the stubs. */
+/** Whether calls of Node's functions currently go to the sandbox's stubs. */
 export function isStubbed(): boolean {
   return guard.isOn && !running.withoutStubs;
 }
@@ -122,8 +123,8 @@ export function blockedAttempts(): readonly BlockedAttempt[] {
 }
 
 /**
- * Passes the attempts so far to a function, and each later one, unless another function gets them
- * already.
+ * Passes the blocked side effects so far, and each later one, to `report`. Does nothing if a
+ * reporter is already set.
  */
 export function reportAttempts(report: (attempt: BlockedAttempt) => void): void {
   if (listener !== undefined) return;
@@ -131,7 +132,7 @@ export function reportAttempts(report: (attempt: BlockedAttempt) => void): void 
   for (const attempt of blockedAttempts()) report(attempt);
 }
 
-/** An attempt as a line of a result. */
+/** Describes a blocked side effect in one line of a result. */
 export function attemptText({ place, loaded, action }: BlockedAttempt): string {
   const through = loaded === undefined ? '' : `, used by ${loaded},`;
   return `Blocked: ${place}${through} tried to ${action}.\n`;

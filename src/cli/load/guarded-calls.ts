@@ -4,8 +4,8 @@ import { addAttempt, guard, isStubbed, type BlockedAttempt } from './guard.ts';
 import { copyFolder, isLoading, loadedPath, noteFailedAttempt } from './interference.ts';
 
 /**
- * What guarded code gets instead of a function of Node. `original` is bound to the object of the
- * call.
+ * A stub that sandboxed code gets instead of a function of Node. `original` is that function, bound
+ * to the call's `this`.
  */
 export type Replacement = (
   given: unknown[],
@@ -34,11 +34,11 @@ export function intercept(owner: object, name: string, replacement: Replacement)
   Reflect.set(owner, name, new Proxy(original as Callable, handler));
 }
 
-/** Records what the running code tried, with its line in the user's files. */
+/** Records a side effect that the running code tried, with its line in the user's files. */
 export function noteAttempt(kind: BlockedAttempt['kind'], action: string): void {
   if (kind !== 'file') noteFailedAttempt();
   const [, file, line] = /^ \((.*):(\d+):\d+\)$/.exec(errorPlace(new Error())) ?? [];
-  // A copy of the file repeats what the file itself has tried.
+  // Ignore a second copy of the user's file, which only repeats what the first has tried.
   if (file?.includes(copyFolder) === true) return;
   if (guard.isSecondRun && kind === 'file' && isLoading()) return;
   const loaded = near(resolve(loadedPath()));

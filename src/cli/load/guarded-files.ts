@@ -12,8 +12,8 @@ import { callBack, intercept, noteAttempt, type Replacement } from './guarded-ca
 import { temporaryFolder } from './temporary-folder.ts';
 
 /**
- * What a function of `node:fs` does with a path argument. `opens` depends on the flags, and
- * `inspects` reads a copy.
+ * What a function of `node:fs` does with a path argument. For `opens`, the flags decide. `inspects`
+ * only reads, but needs a private copy of the file.
  */
 type Use = 'reads' | 'inspects' | 'writes' | 'removes' | 'opens';
 
@@ -47,7 +47,7 @@ const copiedBytesMax = 2 ** 26;
 
 /** The only folder in which Node lets this process write. */
 const privateFolder = tmpdir();
-/** The folder of the copies, once there is one. */
+/** The folder that holds the private copies of changed files. Undefined until the first copy. */
 let root: string | undefined;
 /** The absolute paths that guarded code has removed. */
 const removed = new Set<string>();
@@ -127,7 +127,10 @@ function useOfFlags(second: unknown): Use {
   return isWriting ? 'writes' : 'reads';
 }
 
-/** The argument with which a function uses a copy instead of the file. */
+/**
+ * The path argument to pass instead of `file`, so that a function of `node:fs` uses the private
+ * copy.
+ */
 function redirected(file: unknown, use: Use): unknown {
   if (use === 'reads' && root === undefined) return file;
   const path = pathIn(file);
@@ -184,7 +187,7 @@ function statOf(path: string): fs.Stats | undefined {
   return fs.existsSync(path) ? fs.statSync(path) : undefined;
 }
 
-/** SQLite opens its files without `node:fs`. */
+/** Redirects `node:sqlite` to private copies too, because it opens its files without `node:fs`. */
 function guardSqlite(): void {
   // The first `import` of this module fixes its named exports, and `syncBuiltinESMExports` skips
   // it. So don't import it.

@@ -1,5 +1,5 @@
 // What guarded code gets instead of processes, threads, the network and native addons. Nothing here
-// throws, because a function that connects on the side must still return its machine. Failures
+// throws, because a function that also opens a connection must still return its machine. Failures
 // arrive later, as they do when a server is down.
 import childProcess, { type ChildProcess } from 'node:child_process';
 import dgram from 'node:dgram';
@@ -22,15 +22,16 @@ import { dropCachePermission, dropSystemPermissions } from './processes/permissi
 let installed: Promise<void> | undefined;
 
 /**
- * Completes the guard of a guarded process, and does nothing in any other. It must precede the
- * first of the user's files, which may keep a function for later.
+ * Installs the sandbox's stubs in a guarded process, and does nothing in any other. Call it before
+ * loading any of the user's files, which may save references to Node's functions.
  */
 export async function installGuard(): Promise<void> {
   if (guard.isOn) await (installed ??= install());
 }
 
 async function install(): Promise<void> {
-  // This starts the process of esbuild while that is possible. The first build reports a failure.
+  // Start esbuild's child process now, while starting processes is still allowed. If that fails,
+  // the first build reports it.
   void (async () => transform(''))().catch(() => undefined);
   dropCachePermission();
   if (!guard.guardsOnlyFiles) dropSystemPermissions();
@@ -69,7 +70,10 @@ function reportRefusals(): void {
   }
 }
 
-/** Replaces a function for guarded code, unless only files are guarded so far. */
+/**
+ * Replaces a function for sandboxed code. The original still runs while `guard.guardsOnlyFiles` is
+ * set.
+ */
 function interceptSystem(owner: object, name: string, replacement: Replacement): void {
   intercept(owner, name, (given, original, self) => {
     if (!guard.guardsOnlyFiles) return replacement(given, original, self);
@@ -153,7 +157,7 @@ function guardSockets(): void {
   interceptSystem(net.Socket.prototype, 'connect', (given, _, socket: net.Socket) => {
     const action = `connect to "${addressIn(given.flat())}"`;
     noteAttempt('network', action);
-    // While a socket connects, it keeps what is written to it.
+    // Mark the socket as connecting, so that it buffers writes instead of failing at once.
     Reflect.set(socket, 'connecting', true);
     setImmediate(() => socket.destroy(blocked(action)));
     return socket;

@@ -71,7 +71,7 @@ export async function importFile(
       { ...bundle, text: `${bundle.text}\nexport const faultline$$scope = () => undefined;` },
       'faultline-spec-',
     );
-    // A partial load needs no limit on waiting as a whole, because each of its statements has one.
+    // A partial load needs no overall timeout, because each of its statements has its own.
     const { faultline$$scope, ...exports } = await (how === 'whole'
       ? unlessBlocked(loading)
       : loading);
@@ -123,14 +123,14 @@ export function findWrittenPlace(code: object): WrittenPlace | undefined {
     .find((place) => place !== undefined);
 }
 
-/** The code of an imported file with the modules that it imports, except packages, as it runs. */
+/** The bundled code of an imported file, including the modules that it imports, except packages. */
 export function bundledCode(path: string): string | undefined {
   return bundles.get(path)?.code;
 }
 
 /**
- * A bundle without the folders of packages, of Faultline and of the project, which other
- * installations have elsewhere.
+ * Removes the folders of packages, of Faultline and of the project from a bundle's text, because
+ * these paths differ between installations.
  */
 function withoutFolders(code: string, path: string): string {
   const folders: string[] = [];
@@ -154,7 +154,8 @@ export async function importCopy(path: string): Promise<Exports> {
   const { console } = globalThis;
   globalThis.console = new Console(discardingStream());
   try {
-    // Without a source map, errors show that they come from a copy.
+    // Leave out the source map, so that stack traces show the copy's folder and its errors can be
+    // recognized.
     return await importText({ text, map: '' }, copyFolder);
   } finally {
     globalThis.console = console;
@@ -181,8 +182,8 @@ async function importText(
   try {
     const file = join(folder, 'spec.mjs');
     writing(file, () => {
-      // If a module without an `await` throws a value that is no error, Node prints a line of its
-      // own source.
+      // Append an `await`. If a module without one throws a value that isn't an `Error`, Node
+      // prints a line of its own source.
       writeFileSync(file, `${text}\nawait 0;${map}`);
     });
     const { default: whole, ...named } = (await import(pathToFileURL(file).href)) as Exports;

@@ -5,13 +5,13 @@ import { build, type BuildFailure, type BuildOptions } from 'esbuild';
 /** The files from which a bundle is made. */
 export interface ImportedFiles {
   /**
-   * Absolute paths, without packages. After an error, those that the error names, also missing
-   * ones.
+   * The absolute paths of the files, without packages. If bundling failed, the files that the error
+   * names, even if they are missing.
    */
   readonly files: readonly string[];
-  /** The source map, or the errors. It changes with the files. */
+  /** A text that changes whenever the files do: the source map, or the errors. */
   readonly version: string | undefined;
-  /** Whether the bundle could be made. An error hides the other files. */
+  /** Whether the bundle could be made. If not, `files` may be incomplete. */
   readonly isWhole: boolean;
 }
 

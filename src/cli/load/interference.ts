@@ -20,7 +20,10 @@ interface WatchedSpec {
   error?: unknown;
   /** Restores printing and exiting. */
   restore?: () => void;
-  /** Whether the errors come from a program that runs beside the check. */
+  /**
+   * Whether the file is an application that keeps running during the check, so that its uncaught
+   * errors are ignored.
+   */
   isProgram: boolean;
 }
 
@@ -38,17 +41,23 @@ export function isLoading(): boolean {
 }
 
 /**
- * The files for which the guard has refused a connection, a process or an addon. They don't notice
- * discarded writes.
+ * The spec files for which the sandbox has refused a connection, a process or an addon. File writes
+ * don't count, because they seem to succeed.
  */
 const refused = new Set<string>();
 
-/** Records that the file that was loaded last may fail or wait because of the guard. */
+/**
+ * Records that the sandbox has refused something for the spec file loaded last, so that this file
+ * may fail or hang.
+ */
 export function noteFailedAttempt(): void {
   refused.add(loadedPath());
 }
 
-/** Whether the file that was loaded last may fail or wait because of the guard. */
+/**
+ * Whether the sandbox has refused something for the spec file loaded last, so that this file may
+ * fail or hang.
+ */
 export function hasFailedAttempts(): boolean {
   return refused.has(loadedPath());
 }
@@ -77,7 +86,8 @@ export async function whileWatching<Value>(
   process.on('beforeExit', giveUpIfIdle);
   try {
     const loaded = await load();
-    // One of the program's timers may already be due.
+    // Keep the loaded file from exiting or printing before the next `await`, because one of its
+    // timers may already be due.
     loading.restore = detach(loading);
     // Node reports a rejected promise only now.
     await setImmediate();
@@ -93,12 +103,16 @@ export async function whileWatching<Value>(
   }
 }
 
-/** How long a file may wait idly after an attempt has failed. */
+/**
+ * How long a file may stay idle while loading, after the sandbox has refused one of its side
+ * effects.
+ */
 const idleMaxMs = 1000;
 
 /**
- * Awaits a value, but fails if it only waits after an attempt has failed: some clients retry a
- * connection forever. Only idle time counts, so a busy machine doesn't change the result.
+ * Awaits a value, but fails if the process stays idle after the sandbox has refused a side effect:
+ * some clients retry a connection forever. Only idle time counts, so a busy machine doesn't change
+ * the result.
  */
 export async function unlessBlocked<Value>(awaited: Value): Promise<Awaited<Value>> {
   if (!guard.isOn) return await awaited;
@@ -112,8 +126,8 @@ export async function unlessBlocked<Value>(awaited: Value): Promise<Awaited<Valu
         fail(new Error('It waits for a connection or a process that Faultline has blocked.'));
     }, idleMaxMs / 4).unref();
   });
-  // Without a failed attempt, a file that waits for nothing still ends the process, which is
-  // reported.
+  // Keep the process alive only if the sandbox has refused something. Otherwise, a file that awaits
+  // a promise that can't settle ends the process, and that is reported.
   const keepAlive = () => hasFailedAttempts() && timer?.ref();
   process.on('beforeExit', keepAlive);
   try {
@@ -144,8 +158,8 @@ export function settleErrors(isProgram: boolean): void {
 }
 
 /**
- * Discards what a machine logs in its thousands of steps, also through a logger that has kept the
- * console or a stream.
+ * Discards the console output of a machine during its thousands of steps, even from a logger that
+ * has saved a reference to the console or a stream.
  */
 export function discardLogs(): void {
   globalThis.console = new Proxy(globalThis.console, { get: () => () => undefined });
@@ -192,8 +206,8 @@ function watchProcess(): void {
     if (early !== undefined) process.exitCode = reportFailure(early);
   });
   const fail = (what: string, fix: string) => (error: unknown) => {
-    // Errors after the result is printed don't affect it, and neither do errors that only a second
-    // copy causes.
+    // Ignore errors after the result is printed, errors that only a second copy of the spec causes,
+    // and errors of an application that runs beside the check.
     if (isEnding() || isOfCopy(error) || spec!.isProgram) return;
     // If the guard has blocked a connection, ignore the errors with which a client library reports
     // that.
@@ -277,7 +291,8 @@ interface Origin {
 /** The owner of the code that created a stack, ignoring packages. */
 function originOf(stack: string): Origin {
   for (const { file, line, column, isAsync } of stackFrames(stack)) {
-    // Faultline awaits the loading of every spec, so an asynchronous frame proves nothing.
+    // Skip asynchronous frames: Faultline awaits the loading of every spec, so such a frame doesn't
+    // show whose code failed.
     if (isAsync) continue;
     if (file.startsWith(ownFolder)) {
       if (watchingModules.test(file)) continue;

@@ -51,7 +51,8 @@ function triedStatement(statement: SyntaxNode, text: string): string {
     return triedImport(statement) + text.replaceAll(/[^\n]/g, '');
   }
   const isVar = statement.type === 'VariableDeclaration' && statement.kind === 'var';
-  // A block would hide other declarations from the rest of the file.
+  // Don't wrap declarations other than `var` in a `try` block, which would hide them from the rest
+  // of the file.
   if ((!isVar && statement.type.endsWith('Declaration')) || startsModule(statement)) return text;
   const names = isVar ? statement.declarations.flatMap(({ id }) => namesIn(id)) : [];
   const replaced = names.map(
@@ -109,13 +110,16 @@ export interface LoadedPart extends Unloaded {
   readonly lacksOnlyVariables: boolean;
 }
 
-/** What a bundle from {@link withEachStatementTried} calls while it loads. */
+/**
+ * The helper object that a bundle from {@link withEachStatementTried} calls while it loads. It
+ * supplies stubs, and records what has failed.
+ */
 export class PartialLoad {
   readonly #errors: unknown[] = [];
   readonly #names: string[] = [];
   #isLoading = true;
 
-  /** The objects of a browser, which many files read when they load. */
+  /** Stubs for the globals of a browser, which many files read when they load. */
   readonly browser = new Proxy(emptyBrowser(), {
     get: (objects, name: string) => {
       noteFixedSource(name);
@@ -129,8 +133,8 @@ export class PartialLoad {
   readonly #examples = new Map<string, string>();
 
   /**
-   * Environment variables, with an example for each key or address of a service that isn't set.
-   * Many programs refuse to load without them.
+   * Wraps environment variables so that an unset API key or service address gets an example value.
+   * Many programs refuse to load without these.
    */
   withExamples(variables: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
     return new Proxy(variables, {
@@ -142,7 +146,8 @@ export class PartialLoad {
           this.#examples.set(name, isAddress === undefined ? name : 'http://localhost/');
         return variables[name] ?? this.#examples.get(name);
       },
-      // `process.env` accepts no definition of a property through a proxy.
+      // Set the variable on the original object, because `process.env` rejects the property
+      // definition that a proxy would make.
       set: (_, name, value) => Reflect.set(variables, name, value),
     });
   }
@@ -165,7 +170,7 @@ export class PartialLoad {
     if (module === undefined) return this.standIn(local);
     if (name === '*') return module;
     if (name in module) return module[name];
-    // A bundler also finds the names of a package that has only a default export.
+    // Like a bundler, also look for a named import among the fields of the default export.
     const whole = Object(module.default) as Readonly<Record<string, unknown>>;
     if (name in whole) return whole[name];
     this.fail(new Error(`A package has no export "${name}".`));

@@ -1,6 +1,6 @@
 /**
- * Tells whether the program has used so much processor time from now on. A busy computer doesn't
- * change the answer.
+ * Returns a test of whether the process has used `maxMs` of processor time since this call. Unlike
+ * wall-clock time, this doesn't depend on the computer's load.
  */
 export function processorLimit(maxMs: number): () => boolean {
   const used = process.cpuUsage();

@@ -21,7 +21,10 @@ import { runsXState4 } from './xstate-version.ts';
 /** A machine of XState. */
 export type Machine = NonNullable<Protocol['machine']>['chart'];
 
-/** The name of the export with the machines that a file only uses itself. */
+/**
+ * The name of the export that the bundler adds to a file, to expose the machines that the file
+ * doesn't export.
+ */
 export const hiddenMachines = 'faultline$$machines';
 
 /** The name of the export that says what is missing in a file that was loaded partly. */
@@ -33,7 +36,7 @@ export interface ExportChoice {
   readonly path: string;
   /** The text after the `#`: the id of a protocol, or the name of a machine. */
   readonly id: string | undefined;
-  /** What to assume about the surroundings of a machine. */
+  /** What to assume about the environment of a single machine, such as its input and events. */
   readonly notes: MachineNotes;
 }
 
@@ -116,8 +119,8 @@ export function offeredBy(
     'made',
     Object.fromEntries(makers.map(([name, one]) => [name, madeOf(one, {})])),
   );
-  // Unexported factories can't be asked for by name, but calling them lets the listeners for new
-  // machines record theirs.
+  // Also call unexported factories. A command can't ask for their machines by name, but the
+  // listeners for new machines then record them.
   for (const one of Object.values(hiddenIn(module))) if (typeof one === 'function') madeOf(one, {});
   return { protocols, machines: [...ready, ...made] };
 }
@@ -134,7 +137,10 @@ export function hasMachine(module: Exports, path: string): boolean {
   return hasOne && !hasProtocol(module, undefined);
 }
 
-/** A CommonJS module has all its exports in one value. */
+/**
+ * All exports of a module by name, including those of a CommonJS module, which arrive as fields of
+ * `default`.
+ */
 function allExports(module: Exports): Exports {
   const { default: whole, [hiddenMachines]: _, [unloadedExport]: __, ...named } = module;
   const isNamespace = isObject(whole) && !isMachine(whole) && !isProtocol(whole);
@@ -161,7 +167,10 @@ export interface NamedMachine {
   readonly machine: Machine;
 }
 
-/** The machines that a file exports, each with its first name; `default` isn't one. */
+/**
+ * The machines that a file exports, each under the first of its names. The name `default` doesn't
+ * count.
+ */
 function machinesIn(exports: Exports, path: string): readonly NamedMachine[] {
   const names = new Map<Machine, string>();
   for (const [name, value] of Object.entries(exports)) {
@@ -239,7 +248,8 @@ function nothingFound(path: string, exports: Exports): FaultlineError {
     const { logic } = (exports[name] ?? {}) as { readonly logic?: unknown };
     return isMachine(logic);
   });
-  // A protocol comes first: its charts are in the same file.
+  // Look for an unexported protocol before a machine, because a protocol's file also has machines
+  // as its charts.
   for (const [kind, made] of [
     ['protocol', 'defineProtocol'],
     ['machine', 'createMachine'],
@@ -259,7 +269,10 @@ function nothingFound(path: string, exports: Exports): FaultlineError {
   );
 }
 
-/** The name of a function's result at the top level of a file that doesn't export it. */
+/**
+ * The name of an unexported top-level variable that holds the result of calling the function
+ * `made`, such as `createMachine`.
+ */
 function hiddenResult(path: string, made: string): string | undefined {
   const source = decodeText(readFileSync(path));
   const end = source.search(new RegExp(`\\b${made}\\(`));

@@ -23,7 +23,10 @@ import type { LoadedPart } from './partial-load.ts';
 import { readTextFile } from '../read-text-file.ts';
 import { writeOut } from '../terminal.ts';
 
-/** Whether it is the name of a bundled spec, or the path of a file with the name of an export. */
+/**
+ * Whether a word is the name of a bundled spec, or the path of a file, optionally followed by
+ * `#name`.
+ */
 export function isSpecName(word: string): boolean {
   return bundledNames().includes(word) || existsSync(splitSpec(word).path);
 }
@@ -38,7 +41,7 @@ export interface FoundSpec {
   readonly readme: string;
   /** Absolute path of the recorded results of a bundled spec. Only the repository has this file. */
   readonly results?: string;
-  /** What to assume about the surroundings of a machine. */
+  /** What to assume about the environment of a single machine, such as its input and events. */
   readonly notes?: MachineNotes;
   /** The lessons that the user's file exports. */
   readonly lessons?: readonly Lesson[];
@@ -68,7 +71,8 @@ export async function findSpec(
   const { path, id } = splitSpec(spec);
   const exports = await importExports(path).catch((error: unknown) => partOf(path, error));
   const notes = await notesFrom(surroundings, hasProtocol(exports, id));
-  // Making a machine may leave a rejected promise, so nothing is awaited until errors are settled.
+  // Creating a machine may leave a rejected promise. So import this module now: nothing may be
+  // awaited between that and `settleErrors`.
   const interference =
     extensionOf(path) === '.json' ? undefined : await import('./interference.ts');
   let protocol: Protocol;
@@ -176,8 +180,8 @@ function loadsOnlyOnce(path: string, cause: unknown): FaultlineError {
 }
 
 /**
- * The exports of a file that can't be loaded as a whole, if its machine can, or if it lacks only
- * environment variables.
+ * Loads a failing file partly, and returns its exports if they include a machine, or if only
+ * environment variables were missing.
  *
  * @param error - Why it can't be loaded. It is thrown again if the file has no such machine.
  */
@@ -190,7 +194,8 @@ async function partOf(path: string, error: unknown): Promise<Exports> {
     if (hasMachine(exports, path)) return exports;
     throw error;
   }
-  // A protocol is written for Faultline, so all of it has to load, unless the guard is in the way.
+  // A protocol is written for Faultline, so its whole file must load, unless the sandbox has caused
+  // the failure.
   const { lacksOnlyVariables, reasons } = exports[unloadedExport] as LoadedPart;
   const { hasFailedAttempts } = await import('./interference.ts');
   if (!lacksOnlyVariables && !hasFailedAttempts()) throw error;
@@ -307,7 +312,8 @@ export async function importExports(path: string, how?: 'partly'): Promise<Expor
   try {
     const before = commonJsFiles().length;
     const exports = await whileWatching(path, () => importFile(absolute, how));
-    // Only CommonJS can be outside strict mode.
+    // CommonJS can run in sloppy mode, where a write to a frozen object fails silently. So turn on
+    // the detection of such writes.
     if (commonJsFiles().length > before) noticeAllWrites();
     return exports;
   } catch (error) {

@@ -22,7 +22,7 @@ const loaders = {
  * the bundle runs. The text of the file stays as it is: esbuild's `define` replaces only code,
  * never strings or comments.
  *
- * @param main - The user's file itself, of which all machines are wanted.
+ * @param main - The file that the user has named. Its unexported machines are exposed too.
  * @param draft - The text to use instead of the file's.
  */
 export const userFiles = (main: string, draft?: string): Plugin => ({
@@ -47,7 +47,7 @@ export const userFiles = (main: string, draft?: string): Plugin => ({
       const contents = withPlaces(text, path) + added;
       return { ...(await withOldDecorators(contents, loader, path)), resolveDir: dirname(path) };
     });
-    // Vite's way to import the text or the address of a file, for example.
+    // Handle Vite's import suffixes, such as `?raw` for a file's text and `?url` for its address.
     bundling.onResolve(
       { filter: /\?(?:\w+&)*(?:inline|raw|react|url|(?:shared)?worker)(?:&\w+)*$/ },
       (file) => ({
@@ -67,8 +67,8 @@ export const userFiles = (main: string, draft?: string): Plugin => ({
 });
 
 /**
- * esbuild finds a file whose import differs in case, as macOS and Windows do, and returns the path
- * of the import.
+ * The path of a file as it is spelled on disk. esbuild finds a file whose import differs in case,
+ * as macOS and Windows do, but returns the import's spelling.
  */
 function withRealCase(path: string): string {
   if (existsSync(path) || !existsSync(dirname(path))) return path;
@@ -76,7 +76,10 @@ function withRealCase(path: string): string {
   return join(dirname(path), readdirSync(dirname(path)).find(isSame) ?? basename(path));
 }
 
-/** The ways in which a file asks where it is. Each becomes a variable of that file. */
+/**
+ * The expressions by which a module gets its own location, each with the per-file variable that
+ * replaces it.
+ */
 const places = {
   'import.meta': 'faultline$meta',
   __dirname: 'faultline$dirname',
@@ -105,7 +108,8 @@ function withPlaces(text: string, path: string): string {
 async function withOldDecorators(contents: string, loader: Loader, sourcefile: string) {
   if (!loader.startsWith('ts') || !/\bconstructor\s*\([^)]*?(?<![\w'"])@\w/.test(contents))
     return { contents, loader };
-  // The pattern also matches strings and comments. Only real ones keep the file from compiling.
+  // The pattern also matches in strings and comments. If the file compiles, it has no real
+  // parameter decorators.
   if (await transform(contents, { loader }).catch(() => undefined)) return { contents, loader };
   const tsconfigRaw = { compilerOptions: { experimentalDecorators: true } };
   const options = {
@@ -129,8 +133,8 @@ async function immerSetup(text: string, loader: Loader): Promise<string> {
 }
 
 /**
- * An export of the machines that a file makes at its top level and doesn't export, and of what it
- * makes them with.
+ * Code to append to a file, which exports its unexported top-level machines, and the functions and
+ * configurations that make them.
  */
 async function exportOfHidden(text: string, loader: Loader): Promise<string> {
   const statements = text.split(/^(?=[A-Za-z@])/m);
@@ -138,7 +142,8 @@ async function exportOfHidden(text: string, loader: Loader): Promise<string> {
     const name = /^(?:const|let|var|function) (\w+)\b/.exec(statement)?.[1];
     return name !== undefined && /\bcreateMachine\(/.test(statement) ? [name] : [];
   });
-  // A function that can't be called may make its machine from a configuration outside it.
+  // Also expose the variables passed to `createMachine`. If the function around that call can't be
+  // run, the configuration still gives the machine.
   for (const [, name] of text.matchAll(
     /\bcreateMachine\(\s*(?!(?:this|null|undefined|true|false)\b)([A-Z_a-z]\w*)\s*[,)]/g,
   ))
@@ -160,7 +165,7 @@ async function exportOfHidden(text: string, loader: Loader): Promise<string> {
 async function codeOnly(text: string, loader: Loader): Promise<string> {
   const supported = { 'template-literal': false };
   const compiled = transform(text, { loader, supported, legalComments: 'none' });
-  // The build reports what doesn't compile.
+  // Ignore a syntax error here, because the build reports it.
   return (await compiled.catch(() => ({ code: text }))).code;
 }
 

@@ -1,4 +1,4 @@
-// XState as the user's files import it.
+// The module that the user's files get when they import XState. It wraps `setup`.
 import * as xstate from 'xstate';
 
 export * from 'xstate';

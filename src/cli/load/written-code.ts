@@ -31,8 +31,8 @@ export interface WrittenPlace {
 }
 
 /**
- * Finds compiled code in the user's files. If it occurs several times, the last occurrence up to
- * line `near` of the bundle counts, from 0.
+ * Finds where a piece of compiled code was written in the user's files. If the bundle has it
+ * several times, the last occurrence up to line `near` (from 0) is used.
  */
 export type FindPlace = (compiled: string, near?: number) => WrittenPlace | undefined;
 
@@ -57,7 +57,8 @@ export function writtenPlacesIn({ code, sourceMap }: Bundle, folder: string): Fi
     const line = nearest.length - 1;
     const start = nearest.at(-1)!;
     const found = map.findEntry(line, start.length) as Partial<SourceMapping>;
-    // The call that keeps the name of a function has the same place as the function.
+    // esbuild wraps a function in `__name(…)`, and the source map may point at that call instead of
+    // the function.
     const isHere = /^(?:\/\*.*\*\/ )?(?:__name\d*\()?$/.test(start.slice(found.generatedColumn));
     if (found.generatedLine !== line || !isHere) return undefined;
     const source = payload.sourcesContent[payload.sources.indexOf(found.originalSource!)];

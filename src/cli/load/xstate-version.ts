@@ -6,7 +6,10 @@ import { isSupportedXState, oldestXState as oldest } from '../../engine/xstate.t
 
 const needed = `Faultline needs XState 5`;
 
-/** The version that runs the charts, and those that the user's files would load themselves. */
+/**
+ * The version of XState that runs the charts, and the versions that are installed for the user's
+ * files.
+ */
 const versions = { used: '', ofFiles: new Set<string>() };
 
 /**
@@ -29,7 +32,7 @@ export async function chooseXState(version = xstateVersion(import.meta.url)): Pr
   if (versions.used === version) return;
   const own = moduleUrl('cli/load/own-xstate');
   await import(own);
-  // The processes that a command starts need it, too.
+  // Child processes must load the same XState, so pass the import on to them.
   if (!process.execArgv.includes(own)) process.execArgv.push('--import', own);
 }
 

@@ -1,7 +1,7 @@
 import type { CommandInput, WrittenValue } from './options.ts';
 import type { exitCodes } from '../exit.ts';
 
-/** A command: what it accepts, and its help. */
+/** The declaration of a command: its argument, its options and its help. */
 export interface CommandDeclaration {
   readonly name: string;
   /** The argument: `<spec>`. */
@@ -12,8 +12,8 @@ export interface CommandDeclaration {
   readonly says: string;
   readonly sections: readonly SectionDeclaration[];
   /**
-   * Additional notes, in lines of at most 80 characters. If a section is advanced, so is what
-   * follows an empty line.
+   * Additional notes for the help, in lines of at most 80 characters. If the command has an
+   * advanced section, the notes after an empty line only appear with `--help --all`.
    */
   readonly notes: readonly string[];
   /** What its exit codes mean, in lines of at most 73 characters. */
@@ -25,20 +25,25 @@ export interface CommandDeclaration {
 interface SectionDeclaration {
   readonly title: string;
   readonly options: OptionDeclarations;
-  /** Whether only `--help --all` shows it. */
+  /** Whether the section only appears with `--help --all`. */
   readonly isAdvanced?: true;
 }
 
-/** Options by their names in camelCase. A name in angle brackets is only a line of the help. */
+/**
+ * Options by their names in camelCase. A name in angle brackets is no real option, and only adds a
+ * line to the help.
+ */
 export type OptionDeclarations = Readonly<Record<string, OptionDeclaration>>;
 
 /** An option: how the help shows it, and how its value is read. `option-kinds.ts` makes them. */
 export interface OptionDeclaration<Value = unknown> {
-  /** A short description that continues the name. The help wraps it. */
+  /** A short description, which the help prints after the option's name and wraps. */
   readonly says: string;
   /** What stands for the value in the help: `<name>`. A switch has none. */
   readonly value?: string;
-  /** What the help writes before the name of a switch that is useful when it is off. */
+  /**
+   * The prefix that the help shows for a switch that users may want to turn off, as in `--no-heal`.
+   */
   readonly prefix?: 'no-' | '[no-]';
   /** The letter of its short form. */
   readonly short?: string;

@@ -7,7 +7,8 @@ import { readTextFile } from '../read-text-file.ts';
 const example = '[{ "type": "rename", "name": "Ada" }]';
 
 /**
- * Reads the value of `--events`: what to assume about the surroundings of a machine.
+ * Reads the value of `--events`: the event payloads, input and actor results to assume for a single
+ * machine.
  *
  * @returns No notes if the option is missing.
  * @throws FaultlineError `FL601` if the file can't be read or doesn't contain events.

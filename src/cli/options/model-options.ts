@@ -28,15 +28,15 @@ import type { modelSections } from './shared-options.ts';
 type ModelValues = Partial<SectionValues<typeof modelSections>>;
 type ModelInput = CommandInput<ModelValues>;
 
-/** A spec, and the command line as its parameters make it read. */
+/** A loaded spec, and the command line as parsed with the spec's parameters known. */
 export interface OpenSpec<Values> {
   readonly found: FoundSpec;
   readonly given: CommandInput<Values>;
 }
 
 /**
- * Loads the spec of a command. A parameter of the spec wins over an option of the same name, which
- * keeps its second name: `--option:crashes`.
+ * Loads the spec of a command. A parameter of the spec wins over an option of the same name, and
+ * the option can then be written as `--option:crashes`.
  *
  * @param typed - The command line. Read its options only from the result.
  * @param spec - Default: the argument.
@@ -51,7 +51,8 @@ export async function openSpec<Values extends ModelValues>(
 ): Promise<OpenSpec<Values>> {
   const found = await findSpec(spec, () => machineNotes(typed.options.events), takesSteps);
   const given = typed.withParameters(Object.keys(found.protocol.parameters));
-  // A protocol declares its own events, but the file must be right all the same.
+  // A protocol declares its own events and ignores `--events`, but an invalid file is still an
+  // error.
   if (found.protocol.machine === undefined) await machineNotes(given.options.events);
   return { found, given };
 }
@@ -137,7 +138,10 @@ async function requireModel(
   }
 }
 
-/** The options that need a fault, whether the model has it, and how to add it. */
+/**
+ * The options that only make sense with a certain fault, each with a test for that fault and the
+ * option that adds it.
+ */
 const needs: readonly {
   readonly names: readonly (keyof ModelValues)[];
   readonly isMet: (model: Model) => boolean;
@@ -243,7 +247,7 @@ function timeChoices(given: ModelInput): Partial<Time> {
   );
 }
 
-/** The given values. Undefined if there are none. */
+/** The fields of `values` that are defined. Undefined if there are none. */
 function chosen<Values extends object>(
   values: Values,
 ): { [Key in keyof Values]?: NonNullable<Values[Key]> } | undefined {

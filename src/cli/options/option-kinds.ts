@@ -101,7 +101,10 @@ export function budgetOption(says: string): OptionDeclaration<Budget['max']> {
   };
 }
 
-/** An option with budgets for work, such as `writer.begin=3`. It can be repeated. */
+/**
+ * An option that limits how often a role takes a stimulus or timer, such as `writer.begin=3`. It
+ * can be repeated.
+ */
 export function workBudgetsOption(says: string): OptionDeclaration<Budgets> {
   const fix = 'give a role, a stimulus or a timer, and a whole number, as in writer.begin=3.';
   const readOne = (written: WrittenValue, option: string): SourceBudget => {
@@ -141,8 +144,8 @@ export function threadsOption(says: string): OptionDeclaration<number> {
 const mebibytesOf: Readonly<Record<string, number>> = { m: 1, g: 2 ** 10, t: 2 ** 20 };
 
 /**
- * An option with an amount of memory, such as `500MB` or `6GB`. Its value and a bare number are in
- * MiB.
+ * An option with an amount of memory, such as `500MB` or `6GB`. A number without a unit is read as
+ * MiB, and the parsed value is in MiB too.
  */
 export function memorySizeOption(says: string): OptionDeclaration<number> {
   const fix = 'give a size such as 500MB or 6GB, or a whole number of MiB.';

@@ -83,7 +83,7 @@ export function writtenOption(argv: readonly string[], name: string): string {
   return written?.replace(/=.*/s, '') ?? (name.length === 1 ? `-${name}` : flagOf(name));
 }
 
-/** An argument of the command line, to print it where others may read it. */
+/** Hides the password in a NATS URL, so that a command-line argument can be printed. */
 export function withoutPassword(word: string): string {
   return word.replace(/((?:nats|tls):\/\/)([^:@/]*:)?[^]*@/i, (_, scheme: string, user?: string) =>
     user === undefined ? `${scheme}<token>@` : `${scheme}${user}<password>@`,
@@ -138,7 +138,8 @@ export function exitCodeOf(
   const { ending, verdict, isTimeUp, audited = [] } = result;
   if (ending === 'interrupted' && !isTimeUp) return exitCodes.interrupted;
   if (verdict === 'violated') return exitCodes.violated;
-  // This is a mistake in the spec, so searching further can't help.
+  // The spec uses a name that can never exist. That is a mistake in the spec, so searching further
+  // can't help.
   if (audited.some(({ kind }) => kind === 'impossible name')) return exitCodes.refused;
   return verdict === 'unknown' ? exitCodes.unknown : exitCodes.holds;
 }
@@ -166,8 +167,8 @@ function memoryLimit(given: MemoryInput): number {
 const overhead = { share: 0.2, bytes: 282 * 2 ** 20 };
 
 /**
- * The limits on memory of a search. It only estimates its own memory, so that of the process is
- * watched, too.
+ * The memory limits of a search. The search only estimates its own memory, so the process's
+ * resident size is limited too.
  */
 export function memoryOptions(given: MemoryInput) {
   return {

@@ -16,13 +16,13 @@ export interface SearchChoice {
   readonly search: CheckOptions['search'];
   /** A sentence for each flag that has no effect because of another. */
   readonly notes: readonly string[];
-  /** The modes that keep some searches from taking turns. */
+  /** The chosen modes that rule out trying several search strategies in turn. */
   readonly alone: readonly SearchMode[];
 }
 
 /**
- * Chooses the search. For people, searches take turns. Programs rely on the depth and the counts of
- * the plain search.
+ * Chooses the search. For text output, several search strategies take turns by default. JSON output
+ * defaults to the plain breadth-first search, because programs rely on its depth and counts.
  *
  * @throws FaultlineError `FL403` for flags that exclude each other.
  */

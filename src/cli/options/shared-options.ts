@@ -46,7 +46,7 @@ export const coverageOption = pathOption(
   '<file>',
   'add the visited states and transitions to this file, for `faultline coverage`',
 );
-/** `--events`, for the surroundings of a machine. */
+/** `--events`, which describes the environment of a single machine. */
 export const eventsOption = pathOption(
   '<file>',
   'a JSON file with event payloads, input and actor results for a single machine',

@@ -58,8 +58,8 @@ export function withPool<Progress, Task, Result>(
         return worker;
       },
       onTick: () => {
-        // This also shows that the process still reacts to signals, while it only waits for its
-        // workers.
+        // Calling `pause` also tells the signal thread that this process is responsive while it
+        // waits for its workers.
         void visible.pause();
         if (last !== undefined) update(last);
       },
@@ -92,8 +92,8 @@ function startWorker<Task>(
     (event) => {
       if (event.kind === 'message') onReply(event.message as WorkerReply);
       if (event.kind === 'memory') worker.bytes = event.bytes;
-      // A worker's blocked attempts only count if this process is guarded too. Otherwise this
-      // process has already done the same unhindered.
+      // Report a worker's blocked side effects only if this process is sandboxed too. Otherwise,
+      // they have already happened here without being blocked.
       if (event.kind === 'attempt' && setup.isGuarded) addAttempt(event.attempt);
       if (event.kind !== 'end') return;
       worker.state = 'dead';
@@ -115,7 +115,7 @@ function startWorker<Task>(
         try {
           send({ kind: 'task', task });
         } catch {
-          // The task has data that can't be sent.
+          // The task can't be serialized, so treat it as failed in the worker.
           resolve(undefined);
         }
       }),

@@ -36,7 +36,7 @@ export function watchNewerFiles(sinceMs: number): () => boolean {
     paths.clear();
     return others.some((path) => {
       const stats = statSync(path, { throwIfNoEntry: false });
-      // Unlike `mtime`, this also changes if an older file is moved here.
+      // Unlike `mtime`, `ctime` also changes if an older file is moved to this path.
       return stats !== undefined && stats.ctimeMs > sinceMs;
     });
   };

@@ -42,7 +42,7 @@ export type WorkerReply =
   | { readonly kind: 'progress'; readonly text: string }
   | { readonly kind: 'done'; readonly result: unknown };
 
-/** Tells a worker which spec to load. */
+/** The name and code of a spec, by which a worker loads the same one. */
 export async function specAddressOf({ spec, file, results }: FoundSpec): Promise<SpecAddress> {
   if (results !== undefined) return { spec, code: undefined };
   const { bundledCode } = await import('../load/import-file.ts');

@@ -1,5 +1,5 @@
-// A worker of `mutate`, `docs` or `walk`. It reports no error: the command repeats a failed task
-// itself.
+// The worker process of `mutate`, `docs` and `walk`. It doesn't send errors back: the command
+// repeats a failed task in its own process.
 import '../load/processes/guarded-child.ts';
 import { isDeepStrictEqual } from 'node:util';
 import { deserialize, serialize } from 'node:v8';
@@ -42,7 +42,8 @@ async function perform(task: unknown): Promise<void> {
   const { signal } = current;
   try {
     const result = await service(task as never, { signal, onProgress });
-    // An object of a user's class would arrive without its class.
+    // Only send a result that survives serialization. An instance of a user's class would arrive as
+    // a plain object.
     const isIntact = isDeepStrictEqual(deserialize(serialize(result)), result);
     const isDone = isIntact && result !== undefined && !signal.aborted;
     reply(isDone ? { kind: 'done', result } : { kind: 'failed' });
@@ -52,7 +53,8 @@ async function perform(task: unknown): Promise<void> {
 }
 
 function reply(message: WorkerReply): void {
-  // The guard may have made the spec behave differently than it does in the command's process.
+  // The sandbox has blocked something that the command's own process allows, so the spec may behave
+  // differently here. Give up.
   if (!setup.isGuarded && blockedAttempts().length > 0) resign();
   process.send?.(message);
 }

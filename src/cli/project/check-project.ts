@@ -101,7 +101,8 @@ export async function checkProject(given: CheckInput): Promise<ExitCode> {
         problem,
       })),
     ),
-    // A child without a name of its own is explored with its parent.
+    // Don't check a child machine that has no name of its own. It is explored as part of its
+    // parent.
     ...machines
       .filter(({ spec, key }) => spec === undefined && !children.has(key))
       .map(({ file, line, title }) => ({
@@ -155,8 +156,8 @@ export function argvFor<Values>(
 }
 
 /**
- * Runs `faultline check` in a process of its own, so that the result is the same as that of the
- * command. It changes nothing.
+ * Runs `faultline check` for one spec in its own sandboxed process, so that the result is the same
+ * as if the user had run that command.
  */
 export async function checkApart(
   spec: string,
@@ -170,7 +171,8 @@ export async function checkApart(
   );
   if (code !== null && code <= exitCodes.unknown && stdout.startsWith('{')) {
     const check = JSON.parse(stdout) as CheckJson | { readonly error: unknown };
-    // A spec with an impossible name is refused, but has a result.
+    // A spec that uses a name that can never exist gets the exit code for an invalid spec, but
+    // still has a result.
     if ('verdict' in check) return { spec, code, check };
   }
   if (options.signal?.aborted === true && code !== exitCodes.refused) {
@@ -205,7 +207,8 @@ function lineText({ spec, code, check, problem = '' }: ProjectEntry, given: Chec
   const says = check === undefined ? problem.split(/\n\s*Fix:/)[0]! : resultText(check);
   const cut = check !== undefined && code === exitCodes.interrupted ? 'interrupted: ' : '';
   const text = onOneLine(`${spec}: ${cut}${says.replaceAll(/\s+/g, ' ')}`);
-  // A line for each machine is easy to search, so only errors are wrapped.
+  // Keep each machine's result on one line, so that the output is easy to grep. Only errors are
+  // wrapped.
   const lines = check === undefined ? hang(`${sign} `, text, columns) : [`${sign} ${text}`];
   const all = [...lines, ...findingLines(problems, namedMax, options)];
   return `${paint(sign)}${all.join('\n').slice(sign.length)}\n`;
@@ -249,7 +252,9 @@ function resultText(check: CheckJson): string {
   return `${verdict}${names}${moments}${covered}, ${size}${told}${leftOut}`;
 }
 
-/** The faults that a check didn't try, and the bound that it offers. */
+/**
+ * Describes the faults that a check didn't try, and the bound that it suggests to get a verdict.
+ */
 function leftOutText({ untried = [], acceptWith }: CheckJson): string {
   const faults = untried.length > 0 ? `. Not tried: ${untried.join(', ')}` : '';
   return faults + (acceptWith ? `. To accept this bound: ${optionsText(acceptWith)}` : '');

@@ -20,7 +20,10 @@ export interface DocsSources {
   readonly named: readonly NamedFile[];
   /** The files of folders and globs. Undefined if no argument is one. */
   readonly project: readonly FileContents[] | undefined;
-  /** Whether all machines of a file have been found, by its absolute path. The file may be gone. */
+  /**
+   * Whether all machines of a file have been found, given its absolute path. The file may have been
+   * deleted.
+   */
   readonly isKnown: (file: string) => boolean;
   /** Why files, or machines in them, are left out. */
   readonly problems: readonly string[];
@@ -66,7 +69,8 @@ export async function docsSources(
     const isProtocol = file.contents.protocols.some((one) => id === undefined || one.id === id);
     if (!isProtocol && machinesNamed(file).length > 0) named.push(file);
     else if (file.contents.problems.length > 0) report(path, file.contents.problems);
-    // A shell expands a glob to all its files. If only one is named, this says what it lacks.
+    // Skip a file without charts, because a shell glob may have named it. If it is the only
+    // argument, `findSpec` explains what it lacks.
     else if (isProtocol || names.length === 1 || makesCharts(path))
       protocols.push(await findSpec(name, notes));
   }
@@ -102,8 +106,8 @@ export async function docsSources(
 /** Whether a spec is the protocol with this key, which several files may export. */
 function isFoundIn({ file }: FoundSpec, key: string, files: readonly FileContents[]): boolean {
   const contents = files.find(({ path }) => resolve(path) === file);
-  // A file that is only named isn't among those that were read. The key has the place of the
-  // declaration.
+  // A file that was named directly may not be among `files`. In that case, look for its path in the
+  // key, which says where the protocol is declared.
   return contents?.protocols.some((one) => one.key === key) ?? key.includes(`\n${file}:`);
 }
 
@@ -125,8 +129,8 @@ export function isOneProtocol([name = '', ...others]: readonly string[]): boolea
 }
 
 /**
- * Whether code has the name `defineProtocol` outside its comments and texts. In doubt it hasn't,
- * and so runs guarded.
+ * Whether source code uses the name `defineProtocol` outside comments and strings. In doubt the
+ * answer is no, so that the file runs in the sandbox.
  */
 function namesDefineProtocol(code: string): boolean {
   try {
@@ -140,7 +144,8 @@ function namesDefineProtocol(code: string): boolean {
 
 function mayBeProtocol(name: string): boolean {
   const { path } = splitSpec(name);
-  // A bundled spec is no file, and `findSpec` suggests a name for a missing one.
+  // A bundled spec isn't a file. A missing file also counts as a protocol, so that `findSpec`
+  // suggests a similar name.
   return (
     !existsSync(path) ||
     bundledNames().includes(name) ||

@@ -43,8 +43,8 @@ export interface NamedFile {
 }
 
 /**
- * The machines that the name of a file stands for: those that it exports or, if there are none, the
- * next best.
+ * The machines that a file argument stands for: the exported ones or, if there are none, those that
+ * the file makes in another way.
  */
 export function machinesNamed({ contents, id }: NamedFile): readonly ProjectMachine[] {
   const wanted = contents.machines.filter(
@@ -61,8 +61,8 @@ export function machinesNamed({ contents, id }: NamedFile): readonly ProjectMach
 }
 
 /**
- * The pages about the machines of single files, named by their exports. A page has sections for the
- * machines that its own runs.
+ * The pages about the machines of single files, named by their exports. A machine's page has a
+ * section for each of its child machines.
  */
 export function pagesOfFiles(
   files: readonly NamedFile[],
@@ -152,8 +152,8 @@ export interface MachineDocs {
   /** The protocols for the index. Undefined if there is to be no index. */
   readonly indexed: readonly IndexedProtocol[] | undefined;
   /**
-   * Whether all machines of a file are among the pages, by its absolute path. Its other pages are
-   * then removed.
+   * Whether all machines of a file have pages in this run, given the file's absolute path. If so,
+   * older pages about that file are removed.
    */
   readonly isKnown: (file: string) => boolean;
   readonly writes: boolean;

@@ -7,8 +7,8 @@ import type { CommandInput } from '../options/options.ts';
 const wildcard = /[*?{]/;
 
 /**
- * Whether an argument stands for several files: it is a folder or a glob. A bare word is one only
- * if no spec has its name.
+ * Whether an argument stands for several files: it is a folder or a glob. A bare word counts as a
+ * folder only if no bundled spec has that name.
  */
 export function isFolderOrGlob(argument: string, specNames: readonly string[]): boolean {
   if (specNames.includes(argument)) return false;
@@ -31,11 +31,14 @@ export function isProject(given: CommandInput, specNames: readonly string[]): bo
 export interface SourceFiles {
   /** Those that make a machine or a protocol, in alphabetical order, as they would be typed. */
   readonly paths: readonly string[];
-  /** Whether an absolute path is among them, or would be if its file existed and made one. */
+  /**
+   * Whether the folder or glob covers an absolute path, even if that file doesn't exist or makes no
+   * machine.
+   */
   readonly covers: (path: string) => boolean;
 }
 
-/** What a project installs, generates, or uses only to test. */
+/** Matches the folders to skip: hidden ones, installed packages, build output and tests. */
 const skippedFolder = /^(?:\..*|node_modules|dist|build|out|coverage|__tests__|__mocks__)$/;
 const skippedFile = /\.(?:test|spec|test-d|stories|d|min)\.\w+$/;
 const sourceFile = /\.(?:[cm]?[jt]s|[jt]sx|vue|svelte|astro)$/i;

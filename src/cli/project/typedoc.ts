@@ -63,8 +63,8 @@ export async function load(app: Application): Promise<void> {
   app.renderer.hooks.on('head.end', () =>
     JSX.createElement('style', null, JSX.createElement(JSX.Raw, { html: signatureStyle })),
   );
-  // A phone scales a chart down, so it links to its full size. Not in Markdown: site generators
-  // move pictures.
+  // Link each chart to its full-size picture, because phones scale it down. Markdown output gets no
+  // link, because site generators move the pictures.
   app.renderer.on(PageEvent.END, (page) => {
     page.contents &&= page.contents.replaceAll(chartImage, '<a href="$1">$&</a>');
   });
@@ -111,7 +111,8 @@ function chartedAt(context: Context, reflection: DeclarationReflection): readonl
 
 function addCharts(app: Application, project: ProjectReflection, found: readonly Charted[]): void {
   if (found.length === 0) return;
-  // TypeDoc copies the pictures when it writes its output.
+  // The pictures must stay until the process exits, because TypeDoc only copies them when it writes
+  // its output.
   const folder = temporaryFolder('faultline-typedoc-');
   process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
   const worker = modulePath('cli/project/typedoc-worker');

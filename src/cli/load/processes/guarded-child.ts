@@ -1,5 +1,5 @@
-// The first import of a process that `startModule` starts. Its parent learns what the guard has
-// blocked.
+// The first import of a process that `startModule` starts. It reports the side effects that the
+// sandbox blocks to the parent process.
 import { writeSync } from 'node:fs';
 import { setInterval } from 'node:timers';
 import { Worker } from 'node:worker_threads';
@@ -10,7 +10,7 @@ import { reportsFd } from './descriptors.ts';
 const workerData = process.env.FAULTLINE_PRIVATE_FOLDER;
 new Worker(lifelineScript(), { eval: true, workerData, execArgv: [], env: {} }).unref();
 guard.isOn = true;
-// An interrupt is repeated, because a check may not listen for signals yet.
+// Keep repeating the signal, because the check may not be listening for signals yet.
 process.on('message', (message) => {
   if (message === 'interrupt') setInterval(() => process.emit('SIGTERM'), 10).unref();
 });

@@ -14,7 +14,7 @@ setInterval(() => {
   try {
     writeSync(reportsFd, `${process.memoryUsage.rss()}\n`);
   } catch (error) {
-    // The pipe is only full if the parent is busy.
+    // `EAGAIN` means that the pipe is full: the parent is busy, not gone.
     if ((error as NodeJS.ErrnoException).code !== 'EAGAIN') end();
   }
 }, reportEveryMs);

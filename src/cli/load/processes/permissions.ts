@@ -23,9 +23,10 @@ export function permissionFlags(
     '--permission',
     '--allow-fs-read=*',
     ...writable.map((folder) => `--allow-fs-write=${folder}`),
-    // The checker reads the variables of closures.
+    // Faultline uses the inspector to read the variables of closures.
     '--allow-inspector',
-    // These start esbuild and the lifeline thread, and end with `dropSystemPermissions`.
+    // These permissions are needed to start esbuild and the thread that watches the parent.
+    // `dropSystemPermissions` gives them up later.
     '--allow-child-process',
     '--allow-worker',
     ...(guardsOnlyFiles ? systemFlags : []),

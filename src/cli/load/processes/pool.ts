@@ -20,11 +20,13 @@ export interface PoolWorker<Task> {
   cancel(): void;
   /** Kills the worker. */
   end(): void;
-  /** `starting` until it can take a task without delay, and `dead` once it can't take any. */
+  /**
+   * `starting` until the worker can take a task without delay, and `dead` once it can't take any.
+   */
   readonly state: 'starting' | 'ready' | 'dead';
   /** The memory of its process. */
   readonly bytes: number;
-  /** What its task has done so far, such as `1 200 states`. */
+  /** The progress of the worker's current task, such as `1 200 states`. */
   readonly progress: string;
 }
 
@@ -73,15 +75,15 @@ interface Entry<Task> {
   ms?: number;
 }
 
-/** A worker, and what it does. */
+/** A worker of the pool, with its current job. */
 interface Lane<Task> {
   readonly worker: PoolWorker<Task>;
-  /** The last task of {@link Pool.prepare} that it has begun. */
+  /** The last task from {@link Pool.prepare} that the worker has started. */
   prepared?: Task | undefined;
   doing?: Entry<Task> | 'preparing' | undefined;
 }
 
-/** Call {@link close} when done. */
+/** Runs jobs in this process and in worker processes. Call {@link close} when done. */
 export class Pool<Task> implements JobPool<Task> {
   readonly #options: PoolOptions<Task>;
   readonly #timer = setInterval(() => this.#tick(), tickMs);
@@ -157,7 +159,8 @@ export class Pool<Task> implements JobPool<Task> {
       const { worker, doing } = lane;
       if (typeof doing !== 'object' || !this.#isStopped(doing)) continue;
       worker.cancel();
-      // A job that can only run in a worker is left to report its results so far.
+      // If a job can only run in a worker, keep waiting, so that the worker can report its partial
+      // results.
       if (doing.job.here === undefined) continue;
       doing.resolve(undefined);
       if (this.#options.signal?.aborted === true) this.#retire(lane);
@@ -167,8 +170,8 @@ export class Pool<Task> implements JobPool<Task> {
   }
 
   /**
-   * Ends the smallest worker if all processes together are too large. Its job waits, and fewer run
-   * from now on.
+   * Kills the worker that uses the least memory if all processes together exceed the limit. Its job
+   * is queued again, and fewer jobs run at once from now on.
    */
   #freeMemory(): void {
     const { residentMax = Infinity } = this.#options;
@@ -262,7 +265,7 @@ export class Pool<Task> implements JobPool<Task> {
     const { job } = entry;
     entry.startedMs = performance.now();
     const reply = await lane.worker.run(job.task!);
-    // The worker was retired, and the job waits again.
+    // Ignore the reply if the worker was killed in the meantime: its job is back in the queue.
     if (lane.doing !== entry) return;
     lane.doing = undefined;
     if (reply !== undefined) {

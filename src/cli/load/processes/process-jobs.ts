@@ -1,4 +1,7 @@
-/** Jobs that each get a fresh process, because they load files that know nothing of Faultline. */
+/**
+ * Runs jobs that each get a fresh process, because they load application files that weren't written
+ * for Faultline.
+ */
 import { availableParallelism } from 'node:os';
 import { residentMaxOf } from '../../../check/memory.ts';
 import { memoryText } from '../../../report/text-layout.ts';

@@ -13,7 +13,7 @@ export interface ProcessOutput extends ModuleEnd {
 
 /** How to run another process. */
 export interface ProcessOptions extends Pick<ModuleRequest, 'timeout' | 'input'> {
-  /** Gets the bytes of its memory, several times a second. */
+  /** Called with the process's memory use in bytes, several times a second. */
   readonly onMemory?: ((bytes: number) => void) | undefined;
   /**
    * Asks the process for its results so far. The caller then handles Ctrl-C, which otherwise ends
@@ -50,8 +50,8 @@ export async function runModule(
   setMaxListeners(0, signal ?? process);
   const interrupt = () => endAtOnce(exitCodes.interrupted);
   if (signal === undefined) for (const name of endingSignals) process.on(name, interrupt);
-  // A terminal sends Ctrl-C to the child, too, and a second signal would end it without results. So
-  // it gets a message.
+  // Ask the child to stop with a message, not a signal. The terminal has already sent it Ctrl-C,
+  // and a second signal would end it without results.
   const askToEnd = () => {
     child.send('interrupt');
     setTimeout(child.kill, reportingMaxMs).unref();
@@ -66,15 +66,15 @@ export async function runModule(
 }
 
 /**
- * Why a command runs in a guarded process: it loads the files of a `project`, or a single file
- * whose `factory` it may call. In a `second run`, it has met such a function only after it had run
- * the top level of the file.
+ * Why a command runs in a guarded process. `project`: it loads the files of a folder. `factory`: it
+ * may call a function that makes a machine. `second run`: it found that it needs such a function
+ * only after it had already run the file's top level.
  */
 export type GuardReason = 'project' | 'factory' | 'second run';
 
 /**
- * Runs a command line in a guarded process, which uses this one's terminal. This process then only
- * starts processes and writes files for it.
+ * Runs a command line in a guarded child process that shares this process's terminal. This process
+ * then only starts processes and writes files on the child's behalf.
  */
 export async function runGuardedCommand(
   argv: readonly string[],

@@ -26,7 +26,10 @@ export interface ModuleRequest extends Pick<ForkOptions, 'timeout' | 'serializat
    * 32,767 characters.
    */
   readonly input?: string | undefined;
-  /** A `command` takes over the terminal, and may write the command's files. */
+  /**
+   * What happens to the process's output. With `command`, the process takes over the terminal, and
+   * may write the command's files.
+   */
   readonly output: 'collected' | 'ignored' | 'command';
   /** See `guard.guardsOnlyFiles`. */
   readonly guardsOnlyFiles?: boolean;
@@ -112,7 +115,7 @@ function makePrivateFolder({ module }: ModuleRequest): string | undefined {
   try {
     return resolve(temporaryFolder('faultline-private-'));
   } catch (error) {
-    // A worker of the pool needs no such folder for a bundled spec.
+    // A pool worker can do without a private folder if it only loads a bundled spec.
     if (module === 'cli/pool/worker') return undefined;
     throw error;
   }

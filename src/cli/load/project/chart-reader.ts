@@ -19,8 +19,8 @@ export interface WrittenMachine {
   /** The variable that holds its configuration, if that isn't written into the call. */
   readonly config: string | undefined;
   /**
-   * Its parts in this text, by kind and name: `state form.editing`, `transition form.on.send[1]`,
-   * `guard isPaid`.
+   * The machine's parts in this source text, by kind and name: `state form.editing`,
+   * `transition form.on.send[1]`, `guard isPaid`.
    */
   readonly parts: ReadonlyMap<string, WrittenPart>;
   readonly notes: AuthorNotes;
@@ -65,7 +65,8 @@ export function writtenBody(
   if (node === null) return undefined;
   const body = innermost(syntaxChildren(node).at(-1)!);
   const text = withoutComments(source, body).replaceAll(/\s*\n\s*/g, '\n');
-  // Statements may need their line breaks, and so does a template.
+  // Only a plain expression may be joined into one line. Statements and template literals may need
+  // their line breaks.
   const isExpression = body.name !== 'Block' && !(text.includes('\n') && /`|=> \{/.test(text));
   return { text: isExpression ? joinLines(text) : text, isExpression };
 }
@@ -94,7 +95,8 @@ class SourceFile {
   readonly #source: string;
   readonly #definitions: Definition[] = [];
   /**
-   * For each function that was followed, by its position: whether any of these calls has arguments.
+   * For each function whose calls were followed, by its position in the source: whether any of
+   * these calls has arguments.
    */
   readonly #hasArguments = new Map<number, boolean>();
 
@@ -191,11 +193,12 @@ class SourceFile {
   }
 
   /**
-   * Numbers the transitions that are tried in order. The comment of their key belongs to the first.
+   * Names the alternative transitions of one event by their index. A comment on the event's key
+   * belongs to the first transition.
    */
   #transitions(prefix: string, [key, value, property]: Member) {
     const all = this.#items(value);
-    // After a spread from another file, the numbers are unknown.
+    // After a spread from another file, the indices of the remaining transitions are unknown.
     const known = all.includes(undefined) ? all.slice(0, all.indexOf(undefined)) : all;
     return (known.length === 0 ? [value] : known).map((choice, at) => {
       const name = `transition ${prefix}${key}${all.length > 1 ? `[${at}]` : ''}`;

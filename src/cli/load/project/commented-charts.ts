@@ -35,12 +35,16 @@ async function sourceFiles(file: string): Promise<readonly string[]> {
     const paths = Object.keys(metafile.inputs).filter((path) => /\.[cm]?[jt]sx?$/i.test(path));
     return paths.map((path) => resolve(path));
   } catch {
-    // The loader accepts more than esbuild does by itself, such as JSON with comments.
+    // esbuild alone can't bundle everything that the loader accepts, such as JSON with comments.
+    // Read only the file itself then.
     return [file];
   }
 }
 
-/** The package has the sources of the bundled specs' charts, but not those of their looks. */
+/**
+ * Skips imports whose sources are missing. The npm package has the sources of the bundled specs'
+ * charts, but not of their drawing code.
+ */
 const leaveOutMissingSources: Plugin = {
   name: 'leave out missing sources',
   setup: (building) => {

@@ -24,7 +24,9 @@ export interface FoundMachine extends MachineDescription {
   readonly file: string;
   /** The line of that call, if it is known. */
   readonly line: number | undefined;
-  /** Whether it is worth asking the compiler for its types. */
+  /**
+   * Whether the machine may declare TypeScript types, so that running the compiler is worthwhile.
+   */
   readonly mayHaveTypes: boolean;
 }
 

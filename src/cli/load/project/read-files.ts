@@ -59,7 +59,8 @@ export interface ProjectMachine extends FoundMachine {
 /** The machines of some files, each once, without the charts of protocols. */
 export function machinesOf(files: readonly FileContents[]): readonly ProjectMachine[] {
   const charts = files.flatMap(({ protocols }) => protocols.flatMap((one) => one.charts));
-  // A role may get another chart for other parameters, from the same call.
+  // Compare charts by the place of their `createMachine` call, because one call can make different
+  // charts for a role under different parameters.
   const placeOf = ({ key }: { readonly key: string }) => key.slice(0, key.lastIndexOf(' '));
   const roles = new Set(charts.map(([, chart]) => placeOf(chart)));
   const all = files.flatMap(({ path, machines, protocols }) =>

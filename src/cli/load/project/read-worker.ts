@@ -80,7 +80,8 @@ async function read(): Promise<FileContents> {
   for (const { machine } of offered.machines) returned.add(machine.config);
   const candidates = candidatesIn(offered.machines, exports);
   const lines = new Set(candidates.map(({ machine }) => lineOf(machine)));
-  // The functions of a protocol's file make its charts, for one choice of parameters or another.
+  // Don't report uncalled `createMachine` calls in a protocol's file. They make its charts for
+  // other parameter values.
   const problems = (offered.protocols.length > 0 ? [] : writtenIn(file))
     .filter(({ line }) => !lines.has(line))
     .map(({ line }) => (failure === undefined ? notMade(line) : problemOf(failure)));
@@ -132,7 +133,8 @@ function candidatesIn(offered: readonly OfferedMachine[], exports: Exports): rea
     ...offered.filter(({ access, machine }) => access === 'made' && isMissing(lineOf(machine))),
   );
   for (const { line, config = '' } of writtenIn(file).filter((one) => isMissing(one.line))) {
-    // A hook of React makes its machine, and then fails outside a component.
+    // A React hook creates its machine before it fails outside a component, so look among all
+    // machines created at this line.
     const found = [...made.values()].findLast(({ machine }) => lineOf(machine) === line);
     const machine = found?.machine ?? machineFromConfig(hiddenIn(exports)[config]);
     if (machine === undefined) continue;
@@ -171,7 +173,7 @@ function isMadeUp(machine: Machine): boolean {
 }
 
 /**
- * A machine, and those that it runs.
+ * Describes a machine and the child machines that it runs.
  *
  * @param lacksVariables - Whether the file was loaded with generated environment variables.
  */
@@ -237,7 +239,8 @@ function foundProtocol(protocol: Protocol, exports: Exports): FoundProtocol {
     ...model.monitors.map(({ id, chart }) => [monitorChart(id, model), chart] as const),
   ]);
   const found = [...charts].map(([name, chart]) => [name, described(chart, name)[0]!] as const);
-  // Below esbuild's functions that load a module are the lines of whichever file imports it.
+  // Cut the stack at esbuild's module loaders. The frames below them belong to whichever file
+  // imports the protocol.
   const [declaring = ''] = (declarationStack(protocol) ?? '').split(/\bat __(?:require|init)/);
   const places = usersStack(declaring).map((at) => `${at.file}:${at.line}`);
   return {

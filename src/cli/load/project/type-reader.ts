@@ -73,7 +73,7 @@ export class TypeReader {
     };
     visit(source);
     const machines = new Set(found.filter((type) => this.#isMachine(type)));
-    // A line doesn't say which of several machines is meant.
+    // If the line makes several different machines, it is unclear which one is meant.
     const kinds = Map.groupBy([...machines], (type) => this.#argument(type, 'TEvent'));
     return kinds.size === 1 ? [...machines][0] : undefined;
   }
@@ -208,8 +208,8 @@ export class TypeReader {
       }
     }
     const text = this.#text(type);
-    // A first value such as `null` or `[]` doesn't say what comes later, and in JavaScript none
-    // does.
+    // A type inferred from an initial value such as `null` or `[]` says nothing about later values.
+    // In JavaScript files, no inferred type does.
     const isInferred = node !== undefined && ts.isObjectLiteralExpression(node.parent);
     const saysLittle =
       /(?:^|: )(?:null|undefined|never\[\]|any(?:\[\])?|\{\})(?:$|;| \})/.test(text) ||

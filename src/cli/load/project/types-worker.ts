@@ -12,8 +12,8 @@ import { TypeReader, type Compiler } from './type-reader.ts';
 
 const xstatePackage = fileURLToPath(import.meta.resolve('xstate/package.json'));
 /**
- * Before 5.4, TypeScript finds no types through a path to XState's folder, so the file with the
- * declarations comes first.
+ * The paths at which the compiler looks for XState's types. The declaration file comes first,
+ * because TypeScript before 5.4 doesn't find it from the folder.
  */
 const xstatePaths = ['dist/xstate.cjs.d.ts', '.'].map((path) =>
   resolve(dirname(xstatePackage), path),
@@ -84,8 +84,8 @@ function answerAll(ts: Compiler, all: readonly TypesQuery[]): void {
 }
 
 /**
- * The nearest tsconfig.json or, as in the templates of Vite, the one with the file among those to
- * which it refers.
+ * The nearest tsconfig.json. If that only refers to other configurations, as in Vite's templates,
+ * the referenced one that includes the file.
  */
 function findConfig(ts: Compiler, file: string): TypeScript.ParsedCommandLine | undefined {
   const parse = (path: string) => {
@@ -111,7 +111,7 @@ function makeProgram(
   const options: TypeScript.CompilerOptions = {
     target: ts.ScriptTarget.ESNext,
     ...config?.options,
-    // Imports are found as they are when the file is loaded, with the same XState.
+    // Resolve imports as the loader does, and with the same copy of XState.
     module: ts.ModuleKind.ESNext,
     moduleResolution: ts.ModuleResolutionKind.Bundler,
     paths: { ...config?.options.paths, xstate: xstatePaths },
@@ -120,7 +120,8 @@ function makeProgram(
     // Otherwise the compiler turns `string | null` into `string`.
     strictNullChecks: true,
     exactOptionalPropertyTypes: false,
-    // A name that only a package of `@types` declares is shown as it is written.
+    // Don't load `@types` packages. A type that only such a package declares is then shown by its
+    // name.
     types: [],
   };
   const host = ts.createCompilerHost(options);
