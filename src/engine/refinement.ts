@@ -88,7 +88,7 @@ function compileMapping(
   { mapping }: Refines,
   abstraction: Abstraction,
 ) {
-  // Adds one, so that `unmapped` isn't negative.
+  // Add one, so that the value for `unmapped` isn't negative.
   const number = compileStateNumber(
     system,
     name,
@@ -122,8 +122,8 @@ class Abstraction {
    */
   constructor(protocol: Protocol, parameters: Readonly<Record<string, unknown>>) {
     const model = modelOf(protocol, { parameters });
-    // Every merged state of the abstract protocol is compared, not a sample, since the verdict on a
-    // refinement has no place to report an incomplete comparison.
+    // Compare all merged states of the abstract protocol, not a sample, because the verdict on a
+    // refinement has no way to report an incomplete comparison.
     const merging = Merging.ofData(true);
     const limits = { statesMax, depthMax: Infinity, bytesMax: Infinity };
     let system: System;

@@ -135,7 +135,7 @@ export async function connectCluster(
 }
 
 /**
- * Records the first request that the NATS server refuses for lack of permission. The server doesn't
+ * Records the first error that the NATS server reports, such as a refused request. The server doesn't
  * answer such a request, so the refusal would otherwise look like a timeout, or like a shard that
  * is taken.
  */

@@ -23,7 +23,7 @@ import { vacuityTest } from './vacuity.ts';
  */
 export interface SeenSteps extends Partial<Pick<SearchResult, 'ending'>> {
   readonly properties: readonly PropertyResult[];
-  /** Whether the tables hold all reachable states. */
+  /** Whether the search has found all reachable states. */
   readonly isExplored: boolean;
   /**
    * Whether the steps come from random runs. Absent names are then reported, although they aren't
@@ -41,8 +41,8 @@ export type AuditExtent = 'all' | 'bound' | 'until stopped' | 'runs';
 /** A sign that a spec checks less than its author thinks, as plain JSON data. */
 export type AuditDoubt =
   /**
-   * A name that can never exist. With this doubt, no verdict counts as passing. Without a
-   * `property`, the doubt concerns all properties.
+   * The spec uses a name that can never exist. With this finding, no verdict counts as passing.
+   * Without a `property`, the finding concerns all properties.
    */
   | { readonly kind: 'impossible name'; readonly property?: string; readonly text: string }
   | {
@@ -55,7 +55,9 @@ export type AuditDoubt =
       readonly kind: 'constant data';
       readonly property: string;
       readonly constants: readonly ConstantValue[];
-      /** Present if the data may change in longer runs. */
+      /**
+       * The steps in which the data was constant. Present if the data may change in longer runs.
+       */
       readonly extent?: AuditExtent;
     }
   | { readonly kind: 'equal objects'; readonly property: string }
@@ -69,7 +71,7 @@ export type AuditDoubt =
 
 /** The findings of {@link auditSteps}. */
 export interface Audited {
-  /** The given results, with `missing` and `constants`. */
+  /** The given property results, with their fields `missing` and `constants` filled in. */
   readonly properties: readonly PropertyResult[];
   readonly doubts: readonly AuditDoubt[];
 }

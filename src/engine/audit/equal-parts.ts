@@ -6,8 +6,9 @@ import { isConstant, noteOf } from '../../protocol/values/notes.ts';
 import type { FoundContext } from './found-values.ts';
 
 /**
- * The number of evaluations that are repeated for each property. `formsMax` is the number of
- * representations that are tried for each merged state.
+ * `runsMax` is the number of evaluations that are repeated for each property. `formsMax` is the
+ * number of variants tried for a state that merges contexts with equal data but different key order
+ * or object identity.
  */
 const runsMax = 100;
 const formsMax = 3;
@@ -45,8 +46,8 @@ function tellsEqualPartsApart(query: Query): boolean {
 }
 
 /**
- * The context of a process in the representation at index `form` of its merged state, or in the
- * last one if there are fewer.
+ * The context of a process. A state can merge contexts with equal data but different key order or
+ * object identity; `form` selects one of them, or the last if there are fewer.
  */
 function contextIn(
   { stateSlots, slots }: Seen,

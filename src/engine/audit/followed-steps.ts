@@ -150,7 +150,7 @@ function stepIfAny({ stepper }: ChartTable, from: LocalState, trigger: Trigger) 
   try {
     return stepper.once(from, trigger);
   } catch {
-    // Skip a step that needs a clock or its actors, which only the search can supply.
+    // Skip a step that needs a clock or invoked actors, because only the search can supply those.
     return undefined;
   }
 }

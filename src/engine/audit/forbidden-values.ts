@@ -26,8 +26,8 @@ export function areChangesForbidden(
 }
 
 /**
- * Whether a value is a boolean or a counter at 0, and its chart has code that changes it. For other
- * values, there is no obvious change to try.
+ * Whether a value is a boolean or is a counter at 0, and its chart has code that changes it. For
+ * other values, there is no obvious change to try.
  */
 function isChangeable(stateSlots: StateSlots, { of, key, value }: ConstantValue): boolean {
   if (key === null || (typeof value !== 'boolean' && value !== 0)) return false;
@@ -48,8 +48,8 @@ function changesAnswer(query: Query, changes: readonly ConstantValue[]): boolean
     const actual = chart.context;
     const own = changes.filter(({ of }) => of === chart.id);
     if (own.length === 0 || !isObject(actual)) return chart;
-    // A proxy inspects its target after each read. For the actual context, that would count as a
-    // read of all its keys.
+    // Keep the proxy's target separate from the context. A proxy inspects its target after each
+    // read, which would count as a read of all the context's keys.
     const get = (_: object, name: string): unknown =>
       own.find(({ key }) => key === name)?.value ?? Reflect.get(actual, name);
     const context = new Proxy({}, { get });

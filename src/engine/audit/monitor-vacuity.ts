@@ -114,8 +114,8 @@ function canEmit({ model }: StateSlots, type: string): boolean {
 }
 
 /**
- * Whether an observation is a violation at once, whatever its fields are. A correct protocol never
- * makes it.
+ * Whether an observation of this type is an immediate violation, whatever its fields are. A correct
+ * protocol never emits such an observation.
  */
 function isAlarm({ monitor, repeat }: Watched, type: string): boolean {
   const copies = new MissedKeys();
@@ -231,8 +231,8 @@ function absentInHistory(
     const argument = missed[0] as 'state' | 'call';
     const values = () => invocations.map((one) => one[argument]);
     const absent = confirmAbsent(missed, values, kinds);
-    // A sequential object often serves a whole API, and a model uses only some options of its
-    // requests.
+    // Tolerate a missing field of a call: a sequential object often implements a whole API, and a
+    // model uses only some options of its requests.
     const isOption = argument === 'call' && missed.length > 2 && absent?.similar === undefined;
     if (isOption) return [];
     const judged = absent && { ...absent, mayBeOptional: absent.similar === undefined };

@@ -71,7 +71,7 @@ export class PropertyKeys {
   ): number {
     const missed = new Map<KeyPath, RecordedRead['how']>();
     let count = 0;
-    // A property may compare equal values with `===`.
+    // Keep the identity of objects, because a property may compare them with `===`.
     const recorder = new Recorder(
       ({ path, found, how }) => {
         count += 1;

@@ -29,8 +29,8 @@ export interface RecordedRead {
 /** The options of a {@link Recorder}. */
 export interface RecorderOptions {
   /**
-   * Whether an object that occurs in two places stays one object. Its reads count for the place
-   * where it was first reached.
+   * Whether an object that occurs in two places gets a single wrapper, so that `===` still works.
+   * Its reads are reported under the path by which it was first reached.
    */
   readonly keepsIdentity?: boolean;
   /** Whether reads of data are reported only if the key is missing, which is faster. */
@@ -172,8 +172,8 @@ export class Recorder {
 }
 
 /**
- * Spreading an object copies its symbols, so this one tells the copies of a record from all other
- * objects.
+ * A symbol that identifies the spread copies of a watched record, because spreading an object
+ * copies its symbols.
  */
 const copyMark = Symbol('copy');
 let areCopiesMarked = false;
@@ -234,8 +234,8 @@ interface Traps {
 }
 
 /**
- * Shows an object through a proxy with an empty target. A proxy of a frozen object would have to
- * return the original values.
+ * A proxy handler that forwards to the original object, but has an empty target. A proxy whose
+ * target is frozen would have to return the original values instead of wrappers.
  */
 class Forwarding implements ProxyHandler<object> {
   readonly #original: object;

@@ -145,9 +145,9 @@ function eventsTo(
 type Chart = ProcessDeclaration['chart'];
 
 /**
- * Whether a field is read by name in code that handles the event `type`, but none of the types that
- * have the field (`owners`). Shared code, such as the guard of a wildcard, may well read a field
- * that only some of its events have.
+ * Whether a field is read by name in code that handles the event `type` and that handles none of
+ * the event types in `owners`, which do have the field. Shared code, such as the guard of a
+ * wildcard, may well read a field that only some of its events have.
  */
 function isInOwnCode(chart: Chart, field: string, type: string, owners: readonly string[]) {
   const shared = new Set(owners.flatMap((owner) => functionsFor(chart, owner)));

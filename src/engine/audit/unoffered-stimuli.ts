@@ -147,7 +147,10 @@ function findMissingKeys(
   return missing;
 }
 
-/** A process with at most this many local states is read in all of them. */
+/**
+ * If a process has at most this many local states, its `stimuli` function is audited in all of
+ * them.
+ */
 const statesInFull = 2 ** 14;
 /** The size of each part of the sample. */
 const sampleSize = 2 ** 12;

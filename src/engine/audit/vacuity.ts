@@ -141,8 +141,8 @@ function messageLists({ messageTable }: StateSlots): ReadonlyMap<string, readonl
 const readsMax = 8000;
 
 /**
- * Whether random runs may just not have reached the step that sets a key, sends a message or emits
- * an observation.
+ * Whether a name that never occurred may be absent only because the random runs didn't reach the
+ * step that sets the key, sends the message or emits the observation.
  */
 function mayComeLater({ processes, monitors }: StateSlots, absent: AbsentName): boolean {
   const { kind, name, of, nearest: closest, isMessage } = absent;

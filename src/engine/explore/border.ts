@@ -11,7 +11,9 @@ interface DeadlockSearch {
   readonly findings: Finding[];
   /** Adds a finding, which may end the search. */
   readonly report: (finding: Finding) => void;
-  /** Records which stored state is being tested, so that an error in a check can name it. */
+  /**
+   * Records which stored state is being tested, so that an error in a check can name that state.
+   */
   readonly visit: (state: number) => void;
   /** Whether the constraint has rejected a state. */
   readonly hasRejected: () => boolean;
@@ -237,7 +239,7 @@ class OutsideStates {
     const byParent = new Map<number, Int32Array[]>();
     if (tests === 0) store.indicesOf(sink);
     for (let item = 0; item < sink.count; item += 1) {
-      // A stored state satisfies the constraint.
+      // Skip a successor that is stored, because it satisfies the constraint.
       if (tests === 0 && sink.indices[item]! >= 0) continue;
       if (first >= 0 && system.isTable === true && this.#keepsProgress(item)) continue;
       const offset = item * layout.wordCount;

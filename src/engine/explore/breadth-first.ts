@@ -169,8 +169,8 @@ export class BreadthFirst {
   /**
    * Continues until about this many more states have been expanded, or the search ends.
    *
-   * @param isPauseDue - Asked after slow work on a state. If so, the search returns at once, and
-   *   the next call continues the batch. Pauses don't change the result.
+   * @param isPauseDue - Called after slow work on a state. If it returns true, the search returns
+   *   at once, and the next call continues the batch. Pauses don't change the result.
    * @returns Whether there is more to do.
    */
   advance(states: number, isPauseDue?: () => boolean): boolean {
@@ -286,7 +286,7 @@ export class BreadthFirst {
     return true;
   }
 
-  /** Expands the next states into the buffer, stores those that are new, and checks them. */
+  /** Expands the next states into the buffer, stores the new successors, and checks them. */
   *#expandBatch(): Pausable<void> {
     this.#beforeBatch = this.#batchNow();
     const { store } = this;

@@ -24,7 +24,8 @@ export interface Stored {
 
 /**
  * For a system that tests its steps itself, because it changes their target states before the
- * search sees them, as aging does.
+ * search sees them. An example is a system that shifts stored timestamps so that the clock can
+ * stand still.
  */
 interface HiddenSteps {
   /** Whether the check has found something in a step from the state that was just expanded. */

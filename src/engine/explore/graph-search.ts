@@ -18,8 +18,8 @@ export interface GraphSearch<Node> {
    */
   readonly isKept?: (node: Node, count: number) => boolean;
   /**
-   * Whether to give up, given the number of kept nodes. It is asked after each expansion. Default:
-   * false.
+   * Whether to give up, given the number of kept nodes. Called after each expansion. Default:
+   * never.
    */
   readonly isOverLimit?: (count: number) => boolean;
 }

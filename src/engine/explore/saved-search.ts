@@ -71,12 +71,7 @@ const partLength = 2 ** 16;
  * The numbers in a stored state mean nothing to another operating system process, because a system
  * assigns them in the order of its computations. Repeating these expansions in the same order
  * assigns the same numbers. Their successors are compared with a checksum. Every table entry is
- * used in one of them, so any change in the system's behavior is noticed.
- *
- * The numbers in a state mean nothing to another process, as a system assigns them in the order of
- * its computations. Repeating these expansions in the same order assigns the same numbers. Each is
- * compared with what it led to, and every entry of the system's tables is used in one of them, so a
- * system that behaves differently is noticed.
+ * used in one of the expansions, so any change in the system's behavior is noticed.
  *
  * Cost: 16 bytes and 4 per slot for each of these states.
  */

@@ -24,7 +24,7 @@ export class SearchRounds {
   readonly #expander: Expander;
   readonly #checks: StoredChecks;
   readonly #limits: { readonly statesMax: number; readonly bytesMax: number };
-  /** The threads start once the search is large. */
+  /** The worker threads. They are only started once the search is large. */
   #rounds: Rounds | undefined;
   /** The states before this index are expanded without worker threads. */
   #aloneUntil = 0;

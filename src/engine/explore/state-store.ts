@@ -19,7 +19,10 @@ import type {
   Recurrence,
 } from './transition-system.ts';
 
-/** The initial sizes of the store, and when results of tests are stored. Only tests change them. */
+/**
+ * The initial sizes of the store, and when it starts to cache the results of checks. Only
+ * Faultline's own tests change these.
+ */
 export interface StoreShape {
   /** The number of tests to run before their results are cached: see `TestTable`. */
   readonly testsMin?: number;

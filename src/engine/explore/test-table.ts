@@ -82,10 +82,6 @@ const codeBitsMax = 30;
  * into two integers, called codes, which are the cache key. For a step, there is one code for each
  * of its two states.
  *
- * Slot values with the same answers to all questions form a class. The classes of a state are
- * joined to two codes, which have one result for all tests. For a step, there is one code for each
- * state.
- *
  * Cost: two reads for each slot, and about one for the result.
  */
 export class TestTable {
@@ -158,8 +154,8 @@ export class TestTable {
     const one = this.#codes[0].of(before, beforeOffset);
     const other = this.#codes[1].of(after, afterOffset);
     if (this.#results.get(one, other) >= result) {
-      // This was no cache miss. When workers leave a state to the main thread, all its successors
-      // are tested, cached or not.
+      // Don't count this as a cache miss. When workers leave a state to the main thread, all its
+      // successors are tested, cached or not.
       if (result !== INSIDE) this.#keptCount -= 1;
       return;
     }
@@ -174,7 +170,7 @@ export class TestTable {
       this.close();
   }
 
-  /** Frees the memory. Nothing is stored any more. */
+  /** Frees the cache's memory, and stops caching for good. */
   close(): void {
     this.#clear();
     this.#wait = Infinity;
@@ -211,7 +207,8 @@ export class TestTable {
     }
     let isWider = false;
     let isMoved = layout !== this.#layout;
-    // This runs for each batch of states, and for each state that has to be computed.
+    // Keep this loop cheap: it runs for each batch of states, and for each state whose steps have
+    // to be computed.
     for (const column of this.#columns) {
       const change = column.update();
       isWider ||= change === 'wider';

@@ -217,8 +217,8 @@ export interface TransitionSystem {
   /** Whether a table entry has been computed. */
   isComputed?(missing: Missing): boolean;
   /**
-   * Computes what `represent` and the checks can need while the system is frozen. Called before it
-   * is frozen.
+   * Precomputes everything that `represent` and the checks may need later. Called just before
+   * `isFrozen` is set, which forbids computing new table entries.
    */
   settle?(): void;
   /** The hash of the state at `offset`. It doesn't depend on the layout. */
@@ -258,7 +258,10 @@ export interface Missing {
   readonly value: number;
 }
 
-/** Thrown by a frozen system that lacks a table entry. */
+/**
+ * Thrown when an expansion needs a new table entry while `isFrozen` forbids the system to compute
+ * any.
+ */
 export class NotComputed extends Error {
   readonly missing: Missing;
 

@@ -5,13 +5,15 @@ import type { Successors, TransitionSystem } from './transition-system.ts';
 export interface Workers {
   /** The number of threads, including the one that searches. */
   readonly count: number;
-  /** Starts a thread that passes its messages to a `roundWorker`. */
+  /**
+   * Starts a worker thread. The thread must pass the messages that it receives to `roundWorker`.
+   */
   readonly start: () => WorkerThread;
   /** How work is divided. Only tests change it. */
   readonly shape: RoundShape;
   /**
-   * Starts the threads' rounds of expansion. It is passed in, so that the lab, which has no
-   * threads, doesn't bundle their code.
+   * Creates the object that expands states with these threads. This function is passed in, so that
+   * the lab, which has no threads, doesn't bundle that code.
    */
   readonly open: (system: TransitionSystem, store: StateStore, workers: Workers) => Rounds;
 }

@@ -50,8 +50,8 @@ function variablesIfAny(code: object, names: readonly string[]) {
 }
 
 /**
- * The helpers that some functions refer to, and the helpers of those helpers. It stops there,
- * because each further level would slow down every check.
+ * The helpers that some functions refer to, and the helpers of those helpers. The search stops at
+ * that depth, because each further level would slow down every check.
  */
 export function helpersOf(functions: readonly object[]): readonly object[] {
   const first = functions.flatMap(helpersNamedBy);

@@ -25,7 +25,7 @@ export function declaredCode({ processes, monitors, properties, protocol }: Mode
   ];
 }
 
-/** How a result lists a variable outside the state among its assumptions. */
+/** The phrase by which a result lists the writes to an outer variable among its assumptions. */
 export function writesText(variable: string): string {
   return `the writes to the outer variable ${variable}`;
 }
@@ -37,10 +37,6 @@ export function writesText(variable: string): string {
  * A search computes each step once and doesn't store these variables. Computing a step twice only
  * reveals variables that change its result immediately. This function finds the others, unless a
  * helper hides them, because JavaScript gives no access to a function's scope.
- *
- * A search computes each step once and doesn't store these variables, so computing a step twice
- * reveals only those that change its result at once. This finds the others, unless a helper hides
- * them: JavaScript gives no access to a function's scope.
  *
  * Cost: parses the functions that may write to anything.
  */

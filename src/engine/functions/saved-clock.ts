@@ -72,16 +72,16 @@ export function watchSavedClocks(clocks: readonly object[]): () => void {
 }
 
 /**
- * Whether a function is the native `Date` or `Date.now`. A proxy isn't: it is the stand-in that a
- * check has put in place.
+ * Whether a function is the native `Date` or `Date.now`. A proxy doesn't count, because it is the
+ * replacement that a check has installed.
  */
 function isRealClock(code: object): boolean {
   return !isProxy(code) && ['now', 'Date'].includes(nameOf(code)) && isNative(code);
 }
 
 /**
- * The name of a function, or an empty text. It is read with care, because a class can give itself
- * any `name`.
+ * The name of a function, or an empty string. It avoids getters and checks the type, because a
+ * class can define its own `name`.
  */
 function nameOf(code: object): string {
   const name = memberOf(code, 'name');

@@ -210,8 +210,8 @@ export class LiveChart {
   }
 
   /**
-   * Names a timer as a check does. A check refuses two timers with one name; here, the second gets
-   * a number.
+   * Names a timer as a check does. A check refuses two timers with the same name, but here the
+   * second one gets a number appended.
    */
   #nameTimer(source: AnyActor, id: string): string {
     const name =
@@ -240,7 +240,7 @@ function nameTimerOfChild(child: AnyActor, id: string): string {
   return `${machine === undefined ? id : vocabularyOf(machine).timerName({ id })} in ${path.join('.')}`;
 }
 
-/** XState's class that runs the paths of a test. */
+/** Loads XState's `TestModel` class, which runs the paths of a model-based test. */
 export async function xstateTestModel() {
   return (await import('xstate/graph')).TestModel;
 }

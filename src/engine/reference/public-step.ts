@@ -62,7 +62,10 @@ export function publicStart(
   });
 }
 
-/** All copies of a chart share a table, so the keys of all their states are comparable. */
+/**
+ * All copies of a chart share one `ValueTable`, so that the keys of all their states are
+ * comparable.
+ */
 const tableOfChart = memoize((_config: object) => new ValueTable());
 
 /**

@@ -1,4 +1,4 @@
-/** How the reference interpreter counts faults and work against their budgets. */
+/** How the reference interpreter counts faults, stimuli and timeouts against their budgets. */
 import { budgetOf, isCounted, isInScope, limitOf, type FaultKind } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { Action } from '../system/action.ts';
@@ -43,12 +43,12 @@ export function spendBudget(
   return { ...state, used };
 }
 
-/** The key in `ReferenceState.used` that is present once a budget for work is exceeded. */
+/** The key that `ReferenceState.used` gets once the budget of a stimulus or timer is exceeded. */
 export const overBudgetKey = 'over budget';
 
 const workKeyStart = 'work ';
 
-/** How many steps have spent a budget for work. */
+/** How many steps have counted against the budget of a stimulus or timer. */
 export function workSpentIn({ used }: ReferenceState): number {
   const counts = Object.entries(used).filter(([key]) => key.startsWith(workKeyStart));
   return counts.reduce((sum, [, count]) => sum + count, 0);

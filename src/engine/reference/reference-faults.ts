@@ -79,7 +79,8 @@ export function crashed(
     orphans: sortedSessions(orphans),
   };
   const next = { ...used, processes: replaced(used.processes, process, downProcess) };
-  // If the process can't restart, timers see that it is down, and needn't suspect it.
+  // If the process can't restart, the timers that await it see that it is down. So they needn't
+  // record that it has crashed.
   if (model.faults.crash?.restart !== true) return next;
   return model.processes.reduce((before, other) => suspecting(model, before, other.id, id), next);
 }
@@ -133,7 +134,8 @@ export function healed(model: Model, state: ReferenceState): ReferenceState | un
 }
 
 /**
- * A partition that drops messages makes each process suspect those whose messages don't reach it.
+ * The state after a partition that drops messages begins. Each process then suspects, for its
+ * accurate timers, the processes whose messages can't reach it.
  */
 function withLossesAcross(
   model: Model,

@@ -46,7 +46,7 @@ export function unorderedTimers(
     .filter((id) => failing.includes(id) || heartbeatsFor(model, process, id)?.mayStop);
 }
 
-/** Whether heartbeats are certain to restart one of the {@link unorderedTimers} in time. */
+/** Whether heartbeats are certain to restart a session timer before it is due. */
 export function isRenewed(model: ReferenceModel, process: ReferenceProcess, id: string): boolean {
   return (
     heartbeatsFor(model, process, id)?.areInTime === true && process.limits?.[id] === undefined
@@ -63,7 +63,8 @@ export function isPinned(model: ReferenceModel, process: ReferenceProcess, id: s
 }
 
 /**
- * The ticks that one of the {@link unorderedTimers} has left after a tick.
+ * The ticks that a session timer has left after a tick. Such a timer may fire late: see
+ * {@link unorderedTimers}.
  *
  * @param left - The ticks that an ordinary timer would have left.
  */
@@ -178,8 +179,9 @@ function withLimits(
     });
     if (limit !== undefined) limits[id] = limit;
     if (symbols === undefined || cause === 'started') continue;
-    // The zone search has no ticks that could renew the timer, so the timer is renewed when the
-    // heartbeats stop. If they have only just resumed, none has been sent yet.
+    // The zone search (which treats time symbolically) has no ticks that could renew the timer, so
+    // the timer is renewed when the heartbeats stop. If they have only just resumed, none has been
+    // sent yet.
     const since = old === undefined ? process.resumed?.[before] : 0;
     if (limit === undefined && since !== undefined) resumed[id] = since;
     const stops = old === undefined && limit !== undefined;

@@ -40,7 +40,7 @@ export function withMessageSent(
   const { symbols } = model;
   if (symbols === undefined) requireRequest(model, { ...message, from, to });
   if (model.network.order === 'set') {
-    // A connection only merges a message with the one directly ahead of it.
+    // A connection merges a new message only with an equal one directly ahead of it in the queue.
     const rivals = isConnection(model, { from, to })
       ? queueFor(model, state, { from, to, message }).slice(-1)
       : state.inFlight;

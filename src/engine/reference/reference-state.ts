@@ -72,22 +72,26 @@ export interface ReferenceProcess {
   /** The ticks until each session timer must fire, by timer ID: see `heartbeats.ts`. */
   readonly limits?: Readonly<Record<string, number>>;
   /**
-   * Only in the zone search: the time at which each session timer's heartbeats resumed, by timer
-   * ID.
+   * The time at which each session timer's heartbeats resumed, by timer ID. Only used by the zone
+   * search, which treats time symbolically.
    */
   readonly resumed?: Readonly<Record<string, number>>;
   /** The IDs of the timers in `ticks`, in the order in which they were started. */
   readonly order: readonly string[];
   /**
-   * The possible offsets of the process's clock from true time, in ticks, ascending. Its timers
-   * cannot distinguish them. In a model with clocks, there is exactly one.
+   * The possible offsets of the process's clock from true time, in ticks, ascending. These are all
+   * offsets that fit what its timers have done so far. If processes can read the time, there is
+   * exactly one.
    */
   readonly offsets: readonly number[];
-  /** Only in the zone search: the symbolic time that properties see on the process's clock. */
+  /**
+   * The symbolic time that properties see on the process's clock. Only used by the zone search,
+   * which treats time symbolically.
+   */
   readonly shownTime?: number;
   /**
-   * Whether a step at the horizon has depended on the clock, so that the process might act
-   * differently later.
+   * Whether a step at the last explored tick (the horizon) has depended on the clock, so that the
+   * process might act differently at a later time.
    */
   readonly isWatched?: boolean;
   /**
@@ -98,8 +102,8 @@ export interface ReferenceProcess {
   /** The sessions whose client has restarted. */
   readonly orphans: readonly SessionTimer[];
   /**
-   * Whether a key in a server has expired while the server was down or paused. The zone search uses
-   * deadlines instead.
+   * Whether a key in a server has expired while the server was down or paused. The search with
+   * symbolic time uses deadlines instead.
    */
   readonly isOverdue?: boolean;
 }
@@ -126,8 +130,8 @@ export interface ReferenceState {
   /** The messages in flight, in the order of sending. */
   readonly inFlight: readonly ReferenceMessage[];
   /**
-   * The number of faults so far for each limited budget, and likewise the steps for each budget for
-   * work.
+   * How much of each budget is used: the number of faults of each limited kind, and the number of
+   * steps for each limited stimulus or timer.
    */
   readonly used: Readonly<Record<string, number>>;
   readonly partition: Partition | undefined;

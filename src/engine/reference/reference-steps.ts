@@ -53,7 +53,10 @@ import {
 interface ChartStep {
   readonly step: LocalStep;
   readonly readsClock: boolean;
-  /** Whether the step is at the horizon, and might have another result at a later time. */
+  /**
+   * Whether the step is at the last explored tick (the horizon), and might have another result at a
+   * later time.
+   */
   readonly dependsOnTime: boolean;
 }
 

@@ -89,8 +89,8 @@ export function afterTicks(
 }
 
 /**
- * Whether more time could change something for a process at the horizon: it has a running timer,
- * has depended on its clock, or ignores an event that it would handle later.
+ * Whether more time could change something for a process at the last explored tick: it has a
+ * running timer, has depended on its clock, or ignores an event that it would handle later.
  */
 function waitsForTime(model: Model, state: ReferenceState, process: ReferenceProcess): boolean {
   const { declaration, ticks, isWatched } = process;
@@ -124,9 +124,8 @@ function waitsForTime(model: Model, state: ReferenceState, process: ReferencePro
 }
 
 /**
- * The process after its clock has moved by `count` + `drift` ticks while `count` ticks passed;
- * undefined if the clock would be too far off whatever its offset was, or if it drifts and no timer
- * notices.
+ * The process after `count` ticks in which its clock has moved by `count + drift`. Undefined if the
+ * clock would exceed the allowed offset, or if it drifts while no timer could notice.
  */
 function withClockLater(
   model: Model,

@@ -93,8 +93,8 @@ export function timersAfter(
 }
 
 /**
- * The state in which two processes suspect each other, because a message between them was lost or
- * could have been.
+ * The state after a message between two processes was lost, or could have been. Their accurate
+ * timers may then give up waiting for each other.
  */
 export function withLoss(
   model: Model,
@@ -106,8 +106,8 @@ export function withLoss(
 }
 
 /**
- * The state in which the accurate timers of `waiting` suspect `other`, after a fault that may keep
- * `other` from answering.
+ * The state after a fault that may keep `other` from answering. The accurate timers of `waiting`
+ * then *suspect* `other`, which lets them fire.
  */
 export function suspecting(
   model: Model,

@@ -175,8 +175,8 @@ export class Reference {
     const announcing = indices.filter((index) => steps[index]?.emissions.some(isHeard));
     const silent = indices.filter((index) => !announcing.includes(index)).reduce(after, empty);
     const found = resultsInAnyOrder(silent, announcing, after, (state) => this.key(state));
-    // Clear all suspicions. The first steps have no order, so no timer was already waiting when one
-    // of them crashed.
+    // Reset which processes the accurate timers suspect of having failed. The first steps have no
+    // order, so no timer was already waiting when a process crashed in one of them.
     const begun = found.map((state) => ({
       ...state,
       processes: state.processes.map((process) => ({ ...process, suspects: {} })),

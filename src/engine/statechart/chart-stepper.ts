@@ -59,8 +59,9 @@ export interface Stepper {
   /** Whether a step can't call any of the author's functions. */
   isIdle(from: LocalState, trigger: Trigger): boolean;
   /**
-   * Computes a step a second time to find the constants in its result, which are the objects that
-   * both computations share. Marks the next state as rebuildable if possible.
+   * Computes a step a second time to find the constants in its result: the objects that both
+   * computations share, and that therefore live outside the state. If possible, marks the next
+   * state as one that can be rebuilt from its number.
    *
    * @returns The same step, recomputed if a new constant was found.
    */
@@ -93,7 +94,10 @@ export interface StepperOptions extends RecheckOptions {
   readonly name?: string;
   /** Numbers the states. Default: a new table. */
   readonly values?: ValueTable;
-  /** Whether the caller freezes the states that it keeps, with `frozenState`. */
+  /**
+   * Whether the caller freezes the data of the states that it keeps, with `frozenState`, so that
+   * the stepper needn't.
+   */
   readonly freezesLater?: boolean;
 }
 
@@ -251,8 +255,8 @@ class StepComputer {
     if (this.#isUnsteady) return 'as before';
     const sampled = this.#prepared.recheckFor(event.type) ?? (from ? undefined : 'by XState');
     if (sampled !== undefined || step.emissions.length === 0) return sampled;
-    // A monitor has to get a constant as itself, and only a second computation shows whether an
-    // object is one.
+    // A monitor must receive an object from outside the state (a constant) itself, not a copy. Only
+    // a second computation of the step shows which objects are constants.
     const hasUnknown = step.emissions.some(
       (one) => !('to' in one.event) && hasUnknownField(one.event),
     );
@@ -366,8 +370,8 @@ class StepComputer {
   }
 
   /**
-   * Registers the constants in a step's result, and marks the next state as rebuildable if
-   * possible.
+   * Records which objects in a step's result live outside the state (constants). If possible, marks
+   * the next state as one that can be rebuilt from its number.
    *
    * @param again - The objects that a second computation of the step has produced.
    */
@@ -376,8 +380,8 @@ class StepComputer {
     if (step.next === from && step.emissions.length === 0) return step;
     const before = [...(from === undefined ? [] : objectsOfState(from)), event, input];
     const hasNew = noteConstants(before, objectsAfter(step), again).length > 0;
-    // A state's `form` only records the constants that are already known, so compute the step again
-    // after finding new ones.
+    // The number that identifies the next state only reflects the constants known when it was
+    // computed. So compute the step again after finding new ones.
     const result = hasNew ? this.#computed(given) : step;
     result.next.isRebuildable =
       (from?.isRebuildable ?? this.#prepared.mayRebuild) && result.next.isPlain;
@@ -387,7 +391,7 @@ class StepComputer {
 
 /**
  * Whether a field of the context holds a different object than before the step. Such an object may
- * be a constant.
+ * come from outside the state, such as a module's constant.
  */
 function hasNewObject({ snapshot }: LocalState, from: LocalState): boolean {
   const before = from.snapshot.context as Readonly<Record<string, unknown>> | undefined;
@@ -399,7 +403,8 @@ function hasNewObject({ snapshot }: LocalState, from: LocalState): boolean {
 }
 
 /**
- * Whether a step emits an observation or starts a timer whose event may turn out to be a constant.
+ * Whether a step emits an observation, or starts a timer, whose event may be an object from outside
+ * the state, such as a module's constant.
  */
 function hasNewEvent({ next, emissions }: LocalStep, from: LocalState): boolean {
   return (

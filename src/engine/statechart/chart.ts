@@ -464,14 +464,17 @@ export function greatestCommonDivisor(one: number, other: number): number {
 let isEveryWriteChecked = false;
 
 /**
- * Checks every step for silent writes from now on, instead of a sample. For programs that have
- * loaded code outside strict mode, where writing to frozen data is not an error.
+ * Checks every step, instead of a sample, for writes to frozen data that throw no error. Call it
+ * after loading code that isn't in strict mode, where such writes are silently ignored.
  */
 export function noticeAllWrites(isOn = true): void {
   isEveryWriteChecked = isOn;
 }
 
-/** Whether every step is checked for silent writes. See {@link noticeAllWrites}. */
+/**
+ * Whether every step is checked for writes to frozen data that throw no error. See
+ * {@link noticeAllWrites}.
+ */
 export function noticesAllWrites(): boolean {
   return isEveryWriteChecked;
 }

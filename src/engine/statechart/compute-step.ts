@@ -46,7 +46,7 @@ export interface StepInput {
   readonly copies?: WritableCopies | undefined;
 }
 
-/** What XState needs for a step. */
+/** Converts a trigger into the event and other arguments that XState needs for a step. */
 export function stepInput(from: LocalState | undefined, trigger: Trigger): StepInput {
   const given = {
     from,

@@ -101,7 +101,8 @@ export interface ActorTree {
 }
 
 /**
- * Turns a snapshot into a `LocalState`: computes its `key` and `form`, and freezes its context.
+ * Turns a snapshot into a `LocalState`, and freezes its context. It computes two numbers: `key` for
+ * the state's data, and `form` for its exact representation.
  *
  * The form lists XState's active states in XState's order if the chart can depend on it, because
  * that decides the order in which parallel regions are searched for transitions. It lists all of
@@ -129,7 +130,7 @@ const checked: Source = { where: () => 'a state', classes: new Set() };
 
 /**
  * Like {@link localState}, but doesn't freeze the data. That saves time, because a search keeps
- * only the `form` number of most results.
+ * only the identifying number of most results.
  */
 export function passingState(
   values: ValueTable,
@@ -165,8 +166,8 @@ export function passingState(
 }
 
 /**
- * A copy of a state without actors, with changed data, for trying a single step. Its `key` and
- * `form` are computed on demand, because that takes about as long as the step.
+ * A copy of a state without actors, with changed data, for trying a single step. Its identifying
+ * numbers `key` and `form` are computed on demand, because that takes about as long as the step.
  */
 export class TrialState implements LocalState {
   readonly values: ValueTable;
@@ -210,19 +211,22 @@ export class TrialState implements LocalState {
 }
 
 /**
- * The index of the context in the list that a state's `form` numbers. The list has the active
+ * The index of the context in the list of values that represents a state. The list has the active
  * states, the context, and then the id, delay and event of each timer.
  */
 const contextAt = 1;
 
-/** The number of a state's context, given the state's `form`. Only for states without actors. */
+/**
+ * The number of a state's context in the `ValueTable`, given the number of the whole state
+ * (`LocalState.form`). Only for states without actors.
+ */
 export function contextInForm(values: ValueTable, form: number): number {
   return values.tuples.partOf(values.listOf(form), contextAt);
 }
 
 /**
- * A number for a state's active states, history and status, given the state's `form`. Only for
- * states without actors.
+ * A number for a state's active states, history and status, given the number of the whole state
+ * (`LocalState.form`). Only for states without actors.
  */
 export function placesInForm({ tuples }: ValueTable, form: number): number {
   if (tuples.kindOf(form) === Kind.variant) return tuples.partOf(form, 1);
@@ -230,8 +234,8 @@ export function placesInForm({ tuples }: ValueTable, form: number): number {
 }
 
 /**
- * Rebuilds a state from its `form` number, with the same order of keys, shared objects and
- * constants.
+ * Rebuilds a state from the number that identifies it (`LocalState.form`), with the same order of
+ * keys, shared objects and constants.
  *
  * @param example - The snapshot of any state with the same {@link placesInForm}.
  */

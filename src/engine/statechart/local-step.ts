@@ -41,8 +41,8 @@ export interface Emission {
   /** The context at the time of the emission. */
   readonly context: Context;
   /**
-   * The state whose action emits the event. Undefined for the root, and for a state that the step
-   * leaves first.
+   * The state whose action emits the event. Undefined if that is the root, or if the step has
+   * already exited the state.
    */
   readonly state: string | undefined;
 }

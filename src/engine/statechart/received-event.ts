@@ -25,8 +25,8 @@ export function receivedEvent(
 }
 
 /**
- * The copy that a chart gets of a stimulus that contains constants or objects of the context.
- * Undefined for other events.
+ * The copy of a stimulus that a chart gets if the stimulus contains objects of the context or from
+ * outside the state. These objects keep their identity. Undefined for other events.
  */
 export function offeredCopy(
   { chooser, policy }: DeclaredEnvironment,
@@ -37,8 +37,8 @@ export function offeredCopy(
     chooser === undefined ? declaredEvent(name) : chosenEvent(chooser, from.snapshot, name);
   if (event === undefined) return undefined;
   if (policy.lent?.lends(event) === true) return event;
-  // Only constants and the objects of states have a `ValueNote`, so these are the objects that
-  // aren't copied.
+  // Don't copy objects that belong to a state or live outside all states. Only those have a
+  // `ValueNote`.
   return sharingCopy(
     event,
     (object) => policy.lent?.lends(object) === true || noteOf(object) !== undefined,

@@ -46,8 +46,8 @@ let last:
   | undefined;
 
 /**
- * Calls the `stimuli` function of a role. It may call it a second time, to find out which objects
- * in the events are constants.
+ * Calls the `stimuli` function of a role. It may call it a second time, to find the constants in
+ * the events: objects that live outside the state, and so are the same in both calls.
  *
  * @param areEventsKnown - Whether the caller has seen these events before, so that only their
  * fields can contain new constants.
@@ -60,8 +60,9 @@ export function chosenIn(
   const events = callStimuli(process, snapshot);
   const isUnknown = areEventsKnown ? hasUnknownField : lacksNote;
   if (process.policy.lent !== undefined && events.some(isUnknown)) {
-    // Copy the context. A function that memoizes by its objects would otherwise return the same
-    // objects again, and they would look like constants.
+    // Give the second call a copy of the context. A `stimuli` function that caches by object
+    // identity would otherwise return the same objects twice, and they would be mistaken for
+    // constants of its module.
     const context = sharingCopy({ ...(snapshot.context as object) }, isConstant);
     noteStimulusConstants(events, callStimuli(process, withContext(snapshot, context)));
   }

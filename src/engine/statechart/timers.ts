@@ -39,7 +39,8 @@ export function withTimer(
 }
 
 /**
- * The key of a timer. XState gives an event without an id a random one, so nothing can cancel it.
+ * The key of a timer: its id, or else one derived from its event type. XState would give a timer
+ * without an id a random one, which nothing can cancel.
  */
 export function timerId({ id, event }: RaiseParams): string {
   return id ?? `${anonymousPrefix}${event.type}`;

@@ -114,7 +114,8 @@ function waitEndsIf(
 ): readonly (readonly Effect[])[] {
   const { stateSlots } = steps;
   const { network, faults } = stateSlots.model;
-  // A message that is held by a partition that never heals isn't on its way.
+  // If a partition never heals, a message that it holds can never arrive, so a timer needn't wait
+  // for that message.
   const neverHeals = faults.partition?.heal === false;
   const isCutOff = steps.table(index).local(local).blockedSenders.includes(other);
   if (isCutOff && neverHeals) return [[]];
@@ -167,8 +168,9 @@ function waitEndsIf(
 }
 
 /**
- * The suspicions that arise when a partition begins. If the partition blocks only one direction and
- * drops a message in flight, the sender's accurate timers suspect the receiver.
+ * The effects on accurate timers when a partition begins. If the partition blocks only one
+ * direction and drops a message in flight, the sender's timers suspect the receiver, and so may
+ * stop waiting for it.
  *
  * @param partition - Counted from 1.
  * @returns Alternatives that exclude each other. Apply their effects before the messages are
@@ -193,8 +195,8 @@ export function suspicionsAtCut(
 }
 
 /**
- * The receivers that a sender suspects after a step, because a partition drops its messages in one
- * direction.
+ * The receivers that a sender's accurate timers may stop waiting for after a step, because a
+ * one-way partition drops the step's messages to them.
  */
 interface SendSuspicion {
   readonly suspects: readonly number[];
@@ -206,9 +208,9 @@ interface SendSuspicion {
 }
 
 /**
- * For each set of receivers that a one-way partition can cut off from a step's messages, the
- * suspicion that results. Exactly one alternative is enabled in any state. Undefined if no
- * partition affects the step.
+ * The alternatives for a step under one-way partitions: one for each set of receivers that its
+ * messages may not reach, and that the sender's accurate timers then suspect. Exactly one
+ * alternative is enabled in any state. Undefined if no partition affects the step.
  */
 export function suspicionsAtSend(
   stateSlots: StateSlots,

@@ -20,9 +20,10 @@ import type { Query, StateSlots } from './state-slots.ts';
 type PredicateRun = (ask: (asked: Asked) => void) => boolean | number;
 
 /**
- * Verifies that aging is sound for the user's code. It passes each new step, restart, list of
- * stimuli, monitor step and property evaluation to {@link AgeTests}, which repeats the call with
- * other timestamps. The results of these repetitions never enter the search.
+ * Verifies that the user's code can't detect *aging*, in which clocks stand still, stored
+ * timestamps move into the past, and long gaps between them are capped. This class passes each new
+ * step, restart, list of stimuli, monitor step and property evaluation to {@link AgeTests}, which
+ * repeats the call with other timestamps. The results of these repetitions never enter the search.
  */
 export class AgeProbes {
   readonly tests: AgeTests;
@@ -174,7 +175,8 @@ export class AgeProbes {
   property(query: Query, states: readonly Int32Array[], run: PredicateRun): readonly Asked[] {
     const { queries, tables, model } = this.#stateSlots;
     const isConstraint = query.name === 'constraint' && model.properties.constraint === undefined;
-    // A horizon is a constraint, too, but not the user's code.
+    // The limit on ticks is also implemented as a constraint. Skip it, because it isn't the user's
+    // code.
     if (!this.isOn || (isConstraint && model.protocol.constraint === undefined)) return [];
     const read = new Map<string, Asked>();
     let answer: boolean | number;

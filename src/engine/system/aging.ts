@@ -9,7 +9,10 @@ import { cappedTimes, withSums } from './time/ages.ts';
 import { Interner } from './interner.ts';
 import type { StateSlots } from './state-slots.ts';
 
-/** The shift of clocks and timestamps that turns a state into its normal form. */
+/**
+ * The shift that normalizes a state: it sets the clocks back to the start, and moves the stored
+ * timestamps with them.
+ */
 interface Rebasing {
   readonly number: number;
   /** The ticks by which all clocks go back. */
@@ -24,7 +27,8 @@ interface StepCheck {
 }
 
 /**
- * Creates the objects that age timestamps and that verify aging, if the model's `clocks` need them.
+ * Creates the objects that move stored timestamps into the past, and that verify that the user's
+ * code can't detect this, if the model's `clocks` need them.
  */
 export function agingOf(stateSlots: StateSlots): Pick<StateSlots, 'probes' | 'aging'> {
   const { ages, onBetweenTicks } = stateSlots.model.clocks ?? {};
@@ -130,8 +134,8 @@ export class Aging {
   }
 
   /**
-   * Replaces the successors of a state by their normal forms. The result is invalid if the layout
-   * has changed.
+   * Normalizes the successors of a state by setting their clocks back to the start and shifting
+   * their timestamps. The result is invalid if the layout has changed.
    */
   ageSuccessors(state: Int32Array, sink: Successors, isTick: (action: number) => boolean): void {
     const { tables } = this.#stateSlots;
@@ -167,7 +171,10 @@ export class Aging {
     }
   }
 
-  /** Replaces a state by its normal form, and returns it. */
+  /**
+   * Normalizes a state in place by setting its clocks back to the start and shifting its
+   * timestamps. Returns the state.
+   */
   normalize(slots: Int32Array): Int32Array {
     const set = this.#setOfState(slots);
     const ticks = (this.#ticks[slots[0]!] ??= this.#trueTicks(slots[0]!));
@@ -188,7 +195,10 @@ export class Aging {
     return slots;
   }
 
-  /** Whether a message contains a timestamp, which aging changes while the message is in flight. */
+  /**
+   * Whether a message contains a timestamp. Such a message changes while it is in flight, because
+   * its timestamp moves into the past.
+   */
   isStamped(message: number): boolean {
     return this.#setOfMessage(message) !== 0;
   }

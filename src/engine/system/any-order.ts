@@ -89,7 +89,8 @@ const itemsMax = 8;
 
 /**
  * A message with its list in every order, if its sender's role declares one in `anyOrder`, or with
- * its ties in every order. The first is the message itself.
+ * the equally ranked items of a server's sorted reply in every order. The first is the message
+ * itself.
  *
  * @throws FaultlineError `FL104` if the field isn't a list, `FL109` if it has more than 8 items.
  */
@@ -121,8 +122,8 @@ export function listOrders(sender: ProcessDeclaration, message: EventData): read
 }
 
 /**
- * The maximum number of ways to break the ties of one reply: as many as the longest list has
- * orders.
+ * The maximum number of orders for the equally ranked items of one sorted reply. It equals the
+ * number of orders of the longest allowed list.
  */
 const tieOrdersMax = 40_320;
 

@@ -130,8 +130,8 @@ export class ChartSteps {
 
   #kindOf(trigger: Trigger): keyof ChartSteps['passed'] {
     if (trigger.kind !== 'event') return trigger.kind === 'timer' ? 'timeout' : 'deliver';
-    // An event without a sender is a stimulus even if the table lacks it: symmetry can produce a
-    // permuted stimulus before the role has offered it.
+    // An event without a sender is a stimulus even if it isn't among the known stimuli: symmetry
+    // can produce a permuted stimulus before the role has offered it.
     const { from } = trigger.event as EventData;
     return from === undefined || this.#stimuli.indexOf(trigger) !== undefined
       ? 'stimulus'

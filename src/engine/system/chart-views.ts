@@ -152,7 +152,8 @@ function ticksOfTimer(of: ProcessSource, name: string): number | undefined {
 /**
  * A time from the clock of a process.
  *
- * @throws FaultlineError `FL301` in a model without ticks, and HorizonNeeded in one without clocks.
+ * @throws FaultlineError `FL301` in a model without ticks, and `HorizonNeeded` in one whose states
+ *   don't record the time.
  */
 export function timeIn(
   seen: Seen,

@@ -1,7 +1,7 @@
 /**
  * What the restart of a client does to its connections with ready-made servers: see
- * `connectionClosed`. An effect can read only one slot of the state, so the reply channels record
- * themselves that `connectionClosed` is in flight.
+ * `connectionClosed`. An effect can read only one slot of the state, so each reply channel has its
+ * own flag for whether `connectionClosed` is in flight.
  */
 import { markOf, overtaking } from '../../protocol/late-requests.ts';
 import {

@@ -1,6 +1,6 @@
 /**
- * Estimates how much long lists in contexts slow a search down, so that a budget of work still
- * matches the time.
+ * Estimates how much long lists in contexts slow a search down, so that the counted work stays
+ * proportional to the running time.
  */
 import { isObject } from '../../protocol/records.ts';
 import { membersOf } from '../../protocol/values/object-kinds.ts';

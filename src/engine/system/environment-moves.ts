@@ -64,8 +64,8 @@ function partitionMoves(
 
 /**
  * Returns a test for whether time can pass in a state without changing it: nothing is due, no timer
- * or message counts down, and no timestamp ages. The search generates no move for such a tick. In a
- * model with a horizon, only states at the horizon pass the test.
+ * or message counts down, and no timestamp gets older. The search generates no move for such a
+ * tick. In a model with a limit on ticks, only states at that limit pass the test.
  */
 export function idleTest(stateSlots: StateSlots): (slots: Int32Array) => boolean {
   if (!stateSlots.isTimed) return () => false;
@@ -132,17 +132,19 @@ function tickMoves(stateSlots: StateSlots, actions: ActionTable, value: number):
 }
 
 /**
- * Effects that require that a state is at the horizon and that no process is waiting for time to
- * pass. A tick then changes nothing, as in a model without clocks, so a stuck protocol shows up as
- * a deadlock or a cycle. Any other tick at the horizon leaves the bounds of the search.
+ * Effects that require that a state is at the last explored tick (the horizon), and that no process
+ * is waiting for time to pass. A tick then changes nothing, as in a model without clocks, so a
+ * stuck protocol shows up as a deadlock or a cycle. Any other tick at the horizon leaves the bounds
+ * of the search.
  */
 function idleAtHorizon(stateSlots: StateSlots): readonly Effect[] {
   return stateSlots.processes.map((_, index) => onlyIf(stateSlots, index, 'idle'));
 }
 
 /**
- * An effect that only tests a process: it must be `idle` at the horizon, `waiting` at the horizon
- * for time to pass, or `elsewhere`, that is, not at the horizon.
+ * An effect that only tests a process. `idle`: it is at the last explored tick, and more time would
+ * change nothing. `waiting`: it is at that tick, and waits for time to pass. `elsewhere`: it is at
+ * an earlier tick.
  */
 function onlyIf(
   stateSlots: StateSlots,
@@ -331,8 +333,8 @@ function partitionEffects(
 }
 
 /**
- * The effects of a lost message: its sender and its receiver suspect each other, since both may now
- * wait for an answer in vain.
+ * The effects of a lost message: the accurate timers of its sender and its receiver may stop
+ * waiting for each other, since both may now wait for an answer in vain.
  */
 function lossEffects(stateSlots: StateSlots, lost: number): readonly Effect[] {
   const { from, to } = stateSlots.messageTable.message(lost);

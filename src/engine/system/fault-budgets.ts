@@ -1,6 +1,6 @@
 /**
- * Counts faults and work against their budgets. The counts are part of the state, as the value of
- * the environment slot.
+ * Counts faults, stimuli and timeouts against their budgets. The counts are part of the state, as
+ * the value of the environment slot.
  */
 import {
   allFaultKinds,
@@ -46,13 +46,13 @@ interface WorkCounter extends SourceBudget {
   readonly process: number;
 }
 
-/** The faults and the work so far. Only counts that some limit depends on are recorded. */
+/** The faults, stimuli and timeouts so far. Only counts that some limit depends on are recorded. */
 interface FaultRecord {
   /** The number of faults for each counter. */
   readonly counts: readonly number[];
   /**
-   * For each work budget, the number of steps that have spent it. The count stops at one above the
-   * budget.
+   * For each budget of a stimulus or timer, the number of steps that have used it. The count stops
+   * at one above the budget.
    */
   readonly spent: readonly number[];
   /** The number of processes that are down. Always 0 when no limit is set. */
@@ -162,7 +162,7 @@ export class FaultBudgets {
     return this.numberOf({ ...before, spent });
   }
 
-  /** Whether a process has exceeded a budget for work. */
+  /** Whether a process has exceeded the budget of a stimulus or timer. */
   isOverBudget(value: number): boolean {
     const { spent } = this.#records.valueOf(value);
     return this.workCounters.some(({ max }, at) => spent[at]! > max);

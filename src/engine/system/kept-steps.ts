@@ -8,7 +8,10 @@ import type { ChartStates } from './chart-states.ts';
 
 type Context = Emission['context'];
 
-/** A step without its next state. Most steps of a chart share a few such outlines. */
+/**
+ * A step without its next state. Most steps of a chart are equal apart from that state, so they
+ * share a few of these objects.
+ */
 type Outline = Omit<LocalStep, 'next'>;
 
 /** A cached step. The objects of its next state are only rebuilt when `next` is read. */

@@ -46,7 +46,7 @@ export class Layout {
     }
   }
 
-  /** Writes `slots` as the state at `offset` in `words`. Missing slots are 0. */
+  /** Packs `slots` into `words` as the state at `offset`. Missing slots are 0. */
   pack(slots: ArrayLike<number>, words: Int32Array, offset: number): void {
     words[offset] = occupied;
     for (let word = 1; word < this.wordCount; word += 1) words[offset + word] = 0;

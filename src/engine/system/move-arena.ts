@@ -100,8 +100,8 @@ export class Arena {
       cells[at + 2] = 2 * effects.length + progress;
       cells[at + 3] = hashChange(own);
       cells[at + 4] = bits;
-      // Set all bits, so that the search examines a move with effects on its own. An effect can
-      // disable its move.
+      // An effect can disable its move. So for a move with effects, set all bits, which makes the
+      // search examine that move individually.
       touches |= progress | (effects.length > 0 ? allBits : bits);
       at += moveLength;
       for (const { slot, operator } of effects) {
@@ -139,7 +139,8 @@ export class Arena {
     const { cells } = this;
     for (let at = run + runLength; at < cells[run]!;) {
       const end = at + moveLength + 2 * effectCount(cells, at);
-      // If a move changes one slot twice, its second effect doesn't get the value in `slots`.
+      // If a move changes one slot twice, its second effect reads the result of the first, and not
+      // the value in `slots`.
       const isPlain = cells[at + 4] !== allBits;
       let isEnabled = (cells[at + 2]! & 1) === 1;
       for (at += moveLength; at < end; at += 2)

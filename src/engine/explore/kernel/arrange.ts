@@ -51,8 +51,8 @@ export function arrangeAll(
   let state = pointer(sink + WORDS) + i32.mul(first, bytes);
   let item = first;
   for (; item < end; item++) {
-    // Clear the record of the move that led here. After a permutation, other moves are independent
-    // of it.
+    // Forget which move led to this state. The permutation renames its slots, so that record would
+    // skip the wrong moves.
     i32.store(origins + (item << 2), 0);
     if (!readColors(order, packing, state, values)) break;
     const sorted = sortedValues(order, values, slotCount);

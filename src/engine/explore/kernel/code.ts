@@ -5,8 +5,8 @@
 declare const kernelIntegers: readonly number[] | 0 | undefined;
 
 /**
- * The code of `kernel.ts` in WebAssembly. `npm run build` replaces this module by one that contains
- * it. Without it, the TypeScript runs as it is.
+ * The compiled WebAssembly of `kernel.ts`. `npm run build` replaces this module by one that
+ * contains the bytes. If they are undefined, the kernel runs as plain TypeScript.
  */
 export const kernelCode: Uint8Array | undefined =
   typeof kernelIntegers === 'object' ? Uint8Array.from(kernelIntegers) : undefined;

@@ -8,13 +8,15 @@ import type { usize } from './words.ts';
 /* The tables of a system at fixed addresses, see `SlotTables`. */
 /** Points to the table of each slot value's contribution to the hash of a state. */
 export const ZOBRIST: usize = 16;
-/** Points to the table that gives the position of each slot value's moves. */
+/** Points to the table that gives, for each slot value, the position of its list of moves. */
 export const RUNS: usize = 20;
-/** Points to the operators that deliver the heads of channels. */
+/** Points to the table of the operators that remove the first message from each channel. */
 export const HEADS: usize = 24;
 /** Points to the index at which each slot starts in the tables `ZOBRIST`, `RUNS` and `HEADS`. */
 export const SLOT_BASE: usize = 28;
-/** Points to the encoded moves: see `Arena`. */
+/**
+ * Points to the encoded moves, which are the precomputed steps from each slot value: see `Arena`.
+ */
 export const MOVES: usize = 32;
 /** Points to the index of each operator's first page in `DIRECTORY`. */
 export const OPERATOR_BASE: usize = 36;
@@ -61,7 +63,7 @@ export const OWNER_BYTES = 12;
  */
 /** The number of moves in a run. */
 export const MOVE_COUNT: usize = 4;
-/** The number of a run's stuttering steps, which aren't among its moves. */
+/** The number of stuttering steps from a slot value. They aren't listed among its moves. */
 export const STUTTER_COUNT: usize = 8;
 /**
  * A bit mask of the slots that a run's moves read or change. The lowest bit is set if a move makes

@@ -167,8 +167,8 @@ export class KernelMemory {
   }
 
   /**
-   * The functions of the kernel. Read this before each call: another system may have used them in
-   * the meantime.
+   * The functions of the kernel. Read this getter before each call, because another system may have
+   * pointed the JavaScript kernel at its own memory in the meantime.
    */
   get kernel(): Kernel {
     if (this.#kernel === plainKernel) useBlocks(this.#blocks);
@@ -223,7 +223,7 @@ export class KernelMemory {
     }
   }
 
-  /** A layout in the format that the kernel reads. */
+  /** Encodes how slots are packed into words, in the format that the kernel reads. */
   packing(layout: Packing): Int32Array {
     const known = this.#packings.get(layout);
     if (known !== undefined) return known;
@@ -271,7 +271,8 @@ export class KernelMemory {
     if (this.#blocks.length === blocksMax || bytesMin > blockBytes) {
       throw new RangeError('Array buffer allocation failed');
     }
-    // Pages cost nothing until they are used.
+    // A large block is cheap, because the operating system only allocates its pages when they are
+    // used.
     const total = this.#blocks.reduce((sum, { byteLength }) => sum + byteLength, 0);
     const bytes = Math.max(bytesMin, Math.min(total, blockBytes));
     const start = this.#blocks.length * blockBytes;

@@ -34,7 +34,7 @@ import { i32, type bool, type usize } from './words.ts';
  * Inserts the states of a batch while other threads do the same. A new state keeps the first of its
  * parents.
  *
- * A state is written before its entry of the table is claimed, so no thread has to wait for
+ * A state is written before its hash table entry is claimed, so no thread has to wait for
  * another.
  */
 export function arrive(sink: usize, store: usize, part: usize, first: i32, end: i32): void {

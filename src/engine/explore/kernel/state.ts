@@ -38,7 +38,7 @@ import { i32, type bool, type usize } from './words.ts';
   return (i32.load(state + i32.load(slot)) >>> i32.load(slot, SHIFT)) & i32.load(slot, MASK);
 }
 
-/** The hash of a state: the XOR of the parts of its slot values. */
+/** The hash of a state: the XOR of a precomputed number for each slot's value (Zobrist hashing). */
 export function hashOf(packing: usize, state: usize): i32 {
   const zobrist = pointer(ZOBRIST);
   let base = pointer(SLOT_BASE);

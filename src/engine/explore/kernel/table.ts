@@ -29,8 +29,8 @@ import { i32, type bool, type usize } from './words.ts';
  */
 
 /**
- * A group of entries in the hash table fills one line of the processor's cache. A probe starts
- * where the hash says.
+ * The mask for a position within a group of 16 hash table entries. A group fills one line of the
+ * processor's cache.
  */
 export const GROUP_MASK = 15;
 /**

@@ -80,7 +80,7 @@ export function areQuiet(sink: usize, tests: usize, state: usize, from: i32, end
   let last = -1;
   for (let item = from; item < end; item++) {
     const after = codeOf(next, second, secondEnd);
-    // Most steps change nothing that a test reads.
+    // Skip the lookup if the cache key is unchanged. Most steps change nothing that a test reads.
     if (after !== last) {
       if (resultFor(results, mask, before, after) === QUIET) last = after;
       else if (!isSame(next, state, bytes)) return false;

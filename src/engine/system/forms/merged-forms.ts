@@ -112,8 +112,8 @@ export class MergedForms {
   }
 
   /**
-   * Finds out which records, Sets and Maps the properties list. Skipped if all data was found in a
-   * single order.
+   * Finds out of which records, Sets and Maps the properties list the keys or entries. Skipped if
+   * all data was found in a single order.
    */
   *#watchRuns(found: FoundOrders): Pausable<void> {
     const queries = this.#stateSlots.queries.filter(({ hasUnwatchedRuns }) => hasUnwatchedRuns);

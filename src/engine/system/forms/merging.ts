@@ -124,7 +124,8 @@ export class Forms<Value extends Form> {
 
   /**
    * Registers a value, and returns the text that would identify it if the search started again.
-   * That differs from {@link meet} once the owner's values are no longer merged.
+   * That differs from the result of {@link meet} once the role's or monitor's values are no longer
+   * merged.
    */
   textNow(value: Value): string {
     this.meet(value);

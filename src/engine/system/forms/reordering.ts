@@ -61,8 +61,8 @@ export class Reordering {
 
   #shown(value: unknown): unknown {
     if (typeof value !== 'object' || value === null) return value;
-    // A constant is never wrapped. The property may compare it with `===`, and its order is the
-    // same in all states.
+    // Never wrap an object that lives outside the states, such as a module's constant. The property
+    // may compare it with `===`, and its keys have the same order in all states.
     if (isConstant(value)) return value;
     const known = this.#byValue.get(value);
     this.isAliased ||= known !== undefined;
@@ -89,8 +89,8 @@ export class Reordering {
     if (this.#options.isEager === true) {
       return Object.freeze(Object.fromEntries(listKeys().map((key) => [key, read(key)])));
     }
-    // The proxy has an empty target. A proxy of the frozen record would have to return the record's
-    // own values, not wrapped ones.
+    // Give the proxy an empty target. If the record itself were the target, JavaScript would forbid
+    // returning wrapped values, because `Object.freeze` was called on it.
     return new Proxy(
       {},
       {
