@@ -135,9 +135,9 @@ export async function connectCluster(
 }
 
 /**
- * Records the first error that the NATS server reports, such as a refused request. The server doesn't
- * answer such a request, so the refusal would otherwise look like a timeout, or like a shard that
- * is taken.
+ * Records the first error that the NATS server reports, such as a refused request. The server
+ * doesn't answer such a request, so the refusal would otherwise look like a timeout, or like a
+ * shard that is taken.
  */
 function firstRefusal(connection: NatsConnection): () => Error | undefined {
   let first: Error | undefined;

@@ -85,7 +85,8 @@ export function chosenEvent(
   try {
     return chosenIn(process, snapshot).eventOf(name);
   } catch {
-    // The error is reported when the stimuli of this state are listed.
+    // Ignore an error of the role's `stimuli` function here. The search reports it when it lists
+    // the stimuli of this state.
     return undefined;
   }
 }

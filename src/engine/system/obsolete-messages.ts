@@ -158,8 +158,8 @@ export class ObsoleteMessages {
   }
 
   /**
-   * The key of the chart's state in a local state. It leaves out faults and clocks, so what is
-   * learned about a message applies whatever they are.
+   * The key of the chart's state in a local state. The key leaves out faults and clocks, so that
+   * what is learned about a message applies for all of their values.
    */
   #keyOf(process: number, local: number): number {
     return this.#table(process).locals.keyOf(local);

@@ -71,7 +71,10 @@ export function compileStateNumber(
   return Object.assign(number, { tree });
 }
 
-/** Spec files run without a type check, so a property may not be a function. */
+/**
+ * Throws unless a property's predicate is a function. Spec files run without a type check, so it
+ * may be anything.
+ */
 function requireFunction(name: string, predicate: unknown): void {
   if (typeof predicate === 'function') return;
   throw new FaultlineError(
@@ -259,8 +262,8 @@ class AskedProperty implements Query {
     const probed = this.#stateSlots.probes?.property(this, states, (ask) =>
       this.#result(states, 'written', { ask }),
     );
-    // The tests of aging only cover this combination of values, so tests of single processes can't
-    // be cached separately.
+    // The tests with shifted timestamps only cover this combination of values, so tests of single
+    // processes can't be cached separately.
     if (probed !== undefined && probed.length > 0) hooks.tally?.giveUp();
     this.#stateSlots.propertyValues.hasOrder = false;
     if (this.#withEntries.size > 0) this.#withEntries.clear();
@@ -455,8 +458,9 @@ class AskedProperty implements Query {
   }
 
   /**
-   * How to pass constants to the property while trying other orders of keys. A constant can't be
-   * reordered, so the property gets copies, unless it depends on the identity of the constants.
+   * How to pass constants (objects that live outside the states) to the property while trying other
+   * orders of keys. A constant can't be reordered, so the property gets copies, unless it depends
+   * on the identity of the constants.
    */
   #constantsToReorder(states: readonly Int32Array[]): ConstantsAs | undefined {
     if (!this.#readsConstants) return undefined;
@@ -538,8 +542,8 @@ class AskedProperty implements Query {
 }
 
 /**
- * Refuses `Date.now()` in a property. It would give the real date, at which every deadline of the
- * model has long passed.
+ * Refuses `Date.now()` in a property. That call would return the real date, at which every deadline
+ * of the model has long passed.
  */
 function withoutDate<Result>(ask: () => Result): Result {
   const names = new Set<string>();

@@ -97,8 +97,8 @@ export class ProcessMoves {
   }
 
   /**
-   * The effects of a step on the work budgets. A step that changes nothing spends nothing, so that
-   * it remains a stuttering step.
+   * The effects of a step on the budgets of stimuli and timers. A step that changes nothing uses no
+   * budget, so that it remains a stuttering step.
    */
   #spending(step: Omit<ProcessStep, 'inbox'>): readonly Effect[] | undefined {
     const { index, local, outcome, action } = step;

@@ -48,7 +48,9 @@ interface Wake extends Start {
   readonly recovered: Readonly<Record<string, unknown>>;
 }
 
-/** The value of `suspects` for a process that suspects no other. */
+/**
+ * The value of `suspects` if no timer of the process has seen a fault of a process that it awaits.
+ */
 export const noSuspects: ProcessCondition['suspects'] = [];
 
 /** The {@link ProcessCondition} of a process without active faults or a running clock. */

@@ -545,8 +545,8 @@ export class ProcessTable {
   }
 
   /**
-   * Whether the result of a step at the horizon may depend on the time: the step reads the clock,
-   * and the chart takes it now or would take it later.
+   * Whether the result of a step at the last explored tick may depend on the time: the step reads
+   * the clock, and the chart takes it now or would take it later.
    */
   #dependsOnTime(local: number, trigger: Trigger, { taken }: LocalStep): boolean {
     if (!this.readsClock(local, trigger) || !this.isAtHorizon(local)) return false;
@@ -558,22 +558,26 @@ export class ProcessTable {
     );
   }
 
-  /** Sets `ClockReading.isWatched` if a step at the horizon has depended on the clock. */
+  /**
+   * Sets `ClockReading.isWatched` if a step at the last explored tick has depended on the clock.
+   */
   #watching(from: ProcessCondition, hasDepended: boolean): ProcessCondition {
     const { reading } = from.clock;
     if (!hasDepended || reading!.time !== this.#model.time.horizon) return from;
     return { ...from, clock: { ...from.clock, reading: { ...reading!, isWatched: true } } };
   }
 
-  /** Whether the true time in a local state is the horizon. */
+  /**
+   * Whether the true time in a local state is the horizon: the last tick that the search explores.
+   */
   isAtHorizon(local: number): boolean {
     const { reading } = this.local(local).clock;
     return reading !== undefined && reading.time === this.#model.time.horizon;
   }
 
   /**
-   * Whether more time would change nothing for a process at the horizon: no timer counts down, and
-   * no event that it ignores now would be handled later.
+   * Whether more time would change nothing for a process at the last explored tick: no timer counts
+   * down, and no event that it ignores now would be handled later.
    *
    * @param waiting - The messages that stay in flight while the process ignores them.
    */

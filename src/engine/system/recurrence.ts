@@ -27,10 +27,6 @@ export interface KnownTables {
  * graph of that slot's values, and moves with any other change are removed. That also removes their
  * changes of other slots, which may break more cycles. This repeats until nothing changes.
  *
- * A cycle returns every slot to its value. So each change of a slot is on a cycle of that slot's
- * values. Moves with another change are removed. Then their changes of other slots are missing
- * there, which may leave more changes without a way back, and so on.
- *
  * Cost: one pass over the tables per round. Few rounds are needed.
  */
 export function recurrenceIn(known: KnownTables): Recurrence {

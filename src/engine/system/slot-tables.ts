@@ -91,8 +91,8 @@ export class SlotTables {
   }
 
   get bytes(): number {
-    // The directory counts three times, because it can be the largest table and doubles in one
-    // allocation.
+    // Count these tables three times: the directory can be the largest table, and while it doubles,
+    // its old and new arrays both exist.
     return 3 * (this.runs.byteLength + this.directory.byteLength) + this.cells.byteLength;
   }
 

@@ -1,6 +1,7 @@
 /**
- * Connects work budgets with steps. A budget limits a *source*, which is a stimulus or a timer.
- * This file finds the budgets that a step spends, and checks that their sources exist.
+ * Connects the budgets of stimuli and timers with steps. The stimulus or timer that a budget limits
+ * is called its *source*. This file finds the budgets that a step spends, and checks that their
+ * sources exist.
  */
 import { FaultlineError, requireKind } from '../../base/errors.ts';
 import {
@@ -63,7 +64,7 @@ export function withBudgets(model: Model, given?: Budgets): Model {
 
 /**
  * Whether the role has the stimulus or timer that a budget names, with the current parameters. It
- * may only exist with others, like a timer whose delay is a parameter.
+ * may exist only with other parameter values, like a timer whose delay is a parameter.
  */
 function hasSource({ processes }: Model, { role, name }: SourceBudget): boolean {
   const players = processes.filter((one) => one.role === role);

@@ -200,7 +200,10 @@ export class StateSlots {
   readonly channels: ChannelSlot[] = [];
   /** Drops obsolete messages. Undefined if they stay in flight. */
   readonly obsolete: ObsoleteMessages | undefined;
-  /** Ages the timestamps in states. Undefined unless the model uses aging. */
+  /**
+   * Moves stored timestamps into the past as time passes, so that the clocks can stand still.
+   * Undefined unless the model's `clocks` have `ages`.
+   */
   readonly aging: Aging | undefined;
   /**
    * Repeats steps and properties with other timestamps. Undefined unless the model's `clocks` ask
@@ -422,8 +425,8 @@ export class StateSlots {
 
   /** The effects of a crash on the processes with accurate timers that may wait for an answer. */
   crashed(other: number): readonly Effect[] {
-    // Without restarts, the process stays down. Timers can see that directly, and needn't suspect
-    // it.
+    // Without restarts, the process stays down. The timers that await it can see that directly, so
+    // they needn't record the crash.
     if (this.model.faults.crash?.restart !== true) return [];
     return [...this.processes.keys()].flatMap((index) => this.suspectAt(index, [other]));
   }
@@ -451,8 +454,8 @@ export class StateSlots {
   }
 
   /**
-   * The effect that makes the accurate timers of a process suspect `others`. Empty if the process
-   * has no such timers.
+   * The effect that lets the accurate timers of a process stop waiting for `others`, after a fault.
+   * Empty if the process has no such timers.
    */
   suspectAt(index: number, others: readonly number[]): readonly Effect[] {
     const table = this.processes[index] as ProcessTable;
@@ -476,7 +479,7 @@ export class StateSlots {
     ];
   }
 
-  /** The effects of a stimulus or a timeout on the budgets for work. */
+  /** The effects of a stimulus or a timeout on the budgets that limit it. */
   spend(process: number, action: Action): readonly Effect[] {
     const { model, faults, environmentSlot } = this;
     return budgetsSpentBy(model, model.processes[process]!.role, action).map(({ name }) =>

@@ -72,10 +72,6 @@ const noStimuli: readonly Stimulus[] = [];
  * stimuli are only counted, and the steps on the other stimuli form a linked list. All remaining
  * steps form a second list, and are found by hashing.
  *
- * A search tries the stimuli of a state in their order, and most are ignored. So these are only
- * counted, and the others form a linked list. All further steps form a second list, and are found
- * by hashing.
- *
  * Cost: 16 bytes for each state and for each step, and 24 to 48 more for a step that isn't on a
  * stimulus.
  */

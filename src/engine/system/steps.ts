@@ -64,7 +64,7 @@ export function stepsFrom(
  * never lists. Undefined if the action isn't enabled.
  *
  * Such a stretch of time is a whole number of ticks, and costs as much as one tick. It must change
- * the state, and can't pass a deadline or the horizon. No clock drifts during it.
+ * the state, and can't pass a deadline or the model's limit on ticks. No clock drifts during it.
  */
 export function stepFor(
   system: System,

@@ -178,8 +178,8 @@ export class StimulusTable {
     try {
       callStimuli(this.#process, snapshot, new WritableCopies());
     } catch (error) {
-      // Ignore other errors. They are caused by the copy, which isn't identical to a constant that
-      // the function compares it with.
+      // Ignore other errors. They come from passing a copy, for example if the function compares
+      // the context with one of its module's objects by identity.
       if (error instanceof FaultlineError && error.code === 'FL207') throw error;
     }
   }

@@ -43,8 +43,8 @@ import { StateSlots, type ChannelSlot } from './state-slots.ts';
 /** A protocol as a transition system whose states are packed into a few 32-bit words. */
 export class System {
   /**
-   * Whether the search kernel can compute successors from the tables alone. False if timestamps
-   * age, because each successor must then be normalized.
+   * Whether the search kernel can compute successors from the tables alone. False if stored
+   * timestamps move into the past with each tick, because each successor must then be normalized.
    */
   readonly isTable: boolean;
   readonly stateSlots: StateSlots;
@@ -142,7 +142,8 @@ export class System {
 
   /**
    * The action with this number, without its timestamps, so that a message keeps its identity while
-   * it ages. In a model with a horizon, timestamps don't age and are kept.
+   * its timestamps move into the past. In a model with a limit on ticks, timestamps don't move and
+   * are kept.
    */
   timelessAction(id: number): Action {
     const { clocks, time } = this.stateSlots.model;
@@ -323,7 +324,8 @@ export class System {
 
   /**
    * The actions and slot values that may be on cycles, according to the steps computed so far.
-   * Undefined if timestamps age, because the tables don't include aging.
+   * Undefined if stored timestamps move with each tick, because the tables don't include these
+   * changes.
    */
   recurrence(): Recurrence | undefined {
     if (!this.isTable) return undefined;

@@ -22,8 +22,9 @@ export function whyMessagesHinder({ network, time }: Model): string | undefined 
 }
 
 /**
- * Whether the covering search can decide a property. It can't for liveness and deadlocks, because a
- * state with more messages may hide a violation of these.
+ * Whether the covering search, in which a state also stands for those with fewer messages in
+ * flight, can decide a property. It can't for liveness and deadlocks, because a state with more
+ * messages may hide a violation of these.
  */
 export function isCoverable(property: Property): boolean {
   return !isLiveness(property) && !hasTrait(property, 'readsDeadlocks');

@@ -88,7 +88,7 @@ export function modelParts(model: Model, code?: string): ModelParts {
 
 const timing = 'the timing';
 
-/** The horizon of a saved check. Undefined if its model had none. */
+/** The limit on ticks of a saved check. Undefined if its model had none. */
 export function savedHorizon({ model }: SavedCheck): number | undefined {
   const digits = /"horizon":(\d+)/.exec(model[timing] ?? '')?.[1];
   return digits === undefined ? undefined : Number(digits);

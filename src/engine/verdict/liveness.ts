@@ -299,9 +299,9 @@ export class LivenessCheck {
   }
 
   /**
-   * A test for states in which time can pass without a change. If timestamps age, such a state
-   * still enables a tick with drift, but a fair behavior needn't take it. Undefined without aging
-   * or drift.
+   * A test for states in which time can pass without a change. If timestamps move into the past
+   * with each tick, such a state still enables a tick with drift, but a fair behavior needn't take
+   * it. Undefined if timestamps don't move, or without drift.
    */
   #idleWithDrift(): ((state: number) => boolean) | undefined {
     const { stateSlots } = this.#system;

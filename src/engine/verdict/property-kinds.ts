@@ -174,8 +174,8 @@ export function safetyOf(model: Model): readonly (readonly [string, SafetyProper
 }
 
 /**
- * Makes a property ignore states that exceed a work budget. This is needed because a search also
- * tests the states just outside its bounds.
+ * Makes a property ignore states that exceed the budget of a stimulus or timer. This is needed
+ * because a search also tests the states just outside its bounds.
  */
 function withinBudgets(property: SafetyProperty): SafetyProperty {
   switch (property.kind) {
@@ -321,8 +321,8 @@ function canRepeat(system: System, name: string, { path, cycleStart }: SlotLasso
 
 /**
  * Decides whether the behavior that repeats a cycle forever satisfies a property. If clocks
- * advance, no state ever repeats, so the cycle is replayed in a system whose timestamps age
- * instead. Undefined if it can't be repeated forever in that system.
+ * advance, no state ever repeats, so the cycle is replayed in a system whose clocks stand still and
+ * whose timestamps move into the past. Undefined if it can't be repeated forever in that system.
  */
 export function judgeForever(
   system: System,
@@ -527,7 +527,10 @@ const noBehavior: Buchi = {
   edges: [[{ to: 0, ...anything }]],
 };
 
-/** Accepts the behaviors in which, from some point on, p is false and q doesn't change. */
+/**
+ * Accepts the behaviors in which, from some point on, proposition p is false and proposition q
+ * doesn't change. Here, q is the `phase` of an `alwaysEventually` property.
+ */
 const neverInOnePhase: Buchi = {
   stateCount: 3,
   initial: [0],

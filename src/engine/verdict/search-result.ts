@@ -201,8 +201,8 @@ export function resultOf(searched: SearchedModel): SearchResult {
     try {
       return resultNow(searched);
     } catch {
-      // XState can't replay a trace, perhaps because of wrongly merged states. So verify the
-      // merging after all.
+      // XState can't replay a trace, perhaps because of wrongly merged states. So verify the merged
+      // states now, although the check was meant to end at once.
     }
   }
   // An interrupted search hasn't verified its merged states, so its counterexamples may be
@@ -292,8 +292,8 @@ const beyondHorizon = {
 } as const;
 
 /**
- * Whether a counterexample stays at the horizon forever, although its property would see the time
- * go on.
+ * Whether a counterexample stays at the last explored tick forever, although its property reads the
+ * time and would see it go on.
  */
 export function needsLaterTimes(
   system: System,

@@ -118,8 +118,8 @@ export class SearchRun {
     this.#options = options;
     this.#features = features;
     this.#merging = Merging.ofData(options.compareAll);
-    // Don't merge states if timestamps age, because aging would only update one representation of a
-    // merged state.
+    // Don't merge states if stored timestamps move with each tick, because only one representation
+    // of a merged state would be updated.
     if (model.clocks?.ages !== undefined) {
       for (const { role } of model.processes) this.#merging.separate(role);
       for (const { id } of model.monitors) this.#merging.separate(`monitor ${id}`);

@@ -1,7 +1,7 @@
 /**
- * Judges a cycle whose rounds differ in their times or ids. Only the zone search can prove that
- * such a cycle repeats forever. This replay only confirms its result, so no other search may use it
- * to report a violation.
+ * Judges a cycle whose rounds differ in their times or ids. Only the zone search, which treats
+ * times and counters symbolically, can prove that such a cycle repeats forever. This replay only
+ * confirms its result, so no other search may use it to report a violation.
  */
 import { memoize } from '../../base/maps.ts';
 import { isSameData } from '../../protocol/plain-data.ts';

@@ -1,5 +1,6 @@
 /**
- * Provides fairness to each individual message in a model whose timestamps age.
+ * Provides fairness to each individual message in a model that uses *aging*: its clocks stand
+ * still, and stored timestamps move into the past.
  *
  * The timestamps in a message change with each tick, so its fairness class ignores them. With that
  * class alone, a cycle that delivers new pings would count as fair to an old ping that stays in
@@ -91,7 +92,10 @@ interface RankedStep {
   readonly changedRank: number;
 }
 
-/** Numbers the steps of a system whose timestamps age, and assigns their fairness classes. */
+/**
+ * Numbers the steps of a system whose timestamps move into the past with each tick, and assigns
+ * their fairness classes.
+ */
 class RankedSteps implements FairClasses {
   readonly isStrong: readonly boolean[];
   readonly #system: System;

@@ -49,7 +49,10 @@ export function longestWaitIn({ processes, probes }: StateSlots): Wait | undefin
   return longest;
 }
 
-/** Why no property holds if time stops: the search misses what would follow. */
+/**
+ * The reason why properties are undecided if time can't pass from some state: the search misses
+ * what would follow.
+ */
 export const stoppedTime = { why: 'time stops, because something is always due' } as const;
 
 /** Whether a property has asked for `now` in any state so far. */

@@ -1,7 +1,8 @@
 /**
- * Transfers a run between two systems of one model: one whose clocks advance, and one whose
- * timestamps age. Their timestamps differ, but have the same order. So a step is identified by its
- * action without timestamps, and by its rank among the enabled actions that look the same.
+ * Transfers a run between two systems of one model: one whose clocks advance, and one whose clocks
+ * stand still while its timestamps move into the past (aging). Their timestamps differ, but have
+ * the same order. So a step is identified by its action without timestamps, and by its rank among
+ * the enabled actions that look the same.
  */
 import { compareTimes, splitTimes } from '../../protocol/stored-times.ts';
 import { sameSlots, Successors } from '../explore/transition-system.ts';
@@ -50,7 +51,10 @@ export type SlotPath = Omit<SlotLasso, 'cycleStart'>;
 /** A tick in which no clock drifts. */
 export const plainTick: TimelessStep = { key: jsonKey({ kind: 'tick' }), rank: 0 };
 
-/** The maximum number of steps for repeating a cycle until its timestamps have stopped aging. */
+/**
+ * The maximum number of steps for repeating a cycle until its timestamps are so old that they no
+ * longer change the state.
+ */
 const repeatedStepsMax = 100_000;
 
 /**
@@ -68,8 +72,9 @@ export function clocksAdvance({ stateSlots: { model } }: System): boolean {
 }
 
 /**
- * Transfers a path from a system whose clocks advance to a system whose timestamps age, and runs
- * `work` on it. Aging gets as precise as `work` needs.
+ * Transfers a path from a system whose clocks advance to one whose clocks stand still while its
+ * timestamps move into the past (aging), and runs `work` on it. Ages are kept as precisely as
+ * `work` needs.
  *
  * @param given - The path. If it has no actions, any actions that connect its states are used.
  * @returns Undefined if aging isn't sound for this model.
@@ -176,8 +181,8 @@ export class TimelessRuns {
    * The state long after a deadlock, in a system whose clocks advance. Undefined if waiting or
    * repairs enable progress.
    *
-   * Aging would need one step for each tick. This samples about 250 later times instead, so it
-   * misses a step that is enabled only in a short window far from any stored time.
+   * An exact answer would need one step for each tick. This samples about 250 later times instead,
+   * so it misses a step that is enabled only in a short window far from any stored time.
    */
   afterDeadlock(slots: Int32Array): Int32Array | undefined {
     let last: Int32Array | undefined;

@@ -51,13 +51,13 @@ export interface TraceCycle {
   /** Why the cycle satisfies all fairness assumptions, in short phrases. */
   readonly fairBecause: readonly string[];
   /**
-   * Present if the zone search has found the cycle. The cycle's rounds may then differ in their
-   * times, or also in their ids.
+   * Present if the search with symbolic times and counters has found the cycle. The cycle's rounds
+   * may then differ in their times, or also in their ids.
    */
   readonly shift?: 'times' | 'ids';
   /**
-   * Present if the trace is from a run with live processes, which was judged at this point although
-   * it might continue.
+   * Present if the trace is from a random run with live processes, and its liveness properties were
+   * judged at this last step although the run might continue.
    */
   readonly isCalmEnd?: true;
 }
@@ -425,8 +425,8 @@ export function withoutEach<Message>(
 
 /**
  * Replays a trace with XState's public `transition` function and compares every state. This is
- * independent of the tables that the search used. A trace with aging timestamps is skipped until it
- * has been converted to real time: see `inRealTime`.
+ * independent of the tables that the search used. A trace in which the clocks stand still and
+ * timestamps move is skipped until it has been converted to real time: see `inRealTime`.
  *
  * @throws FaultlineError `FL402` if an action isn't enabled or leads to a different state, or if a
  * cycle doesn't return to its first state, apart from messages that pile up, times that have

@@ -40,8 +40,8 @@ export interface Scope {
     /** The last moment, in milliseconds after the start. */
     readonly untilMs?: number;
     /**
-     * Present if the moments have no end. The code was then only tested with a sample of dates, and
-     * with a sample of the ages above this many milliseconds.
+     * Present if there is no last moment. The code was then only tested with a sample of dates, and
+     * waits longer than this many milliseconds were only sampled.
      */
     readonly sampledAfterMs?: number;
   };
@@ -146,8 +146,8 @@ export interface AbsentName {
   /** The argument of a sequential object's `invoke` that lacks a field. */
   readonly argument?: 'state' | 'call';
   /**
-   * Present if the key is a field of a message, or the observation is the type of a message, which
-   * monitors don't hear.
+   * Present if the key is a field of a message, or if the missing observation is really a type of
+   * message. Monitors don't receive messages.
    */
   readonly isMessage?: true;
 }
@@ -339,8 +339,9 @@ export interface SearchResult {
    */
   readonly waits?: Waits;
   /**
-   * The result of the search over unbounded time, in which stored timestamps age. Present only if
-   * the model reads the clock and declares no horizon.
+   * The result of the search over unbounded time, in which the clocks stand still and stored
+   * timestamps move into the past. Present only if the model reads the clock and declares no
+   * `horizon`.
    */
   readonly aging?: AgingResult;
   /**
@@ -350,8 +351,8 @@ export interface SearchResult {
   readonly traces: 'shortest' | 'as found';
   /**
    * Why the check ended: it is `complete`, has `stopped` at a violation, or has reached `bytesMax`
-   * or `statesMax`, which also means that it gave up by itself. A signal or a limit on time leaves
-   * it `interrupted`.
+   * or `statesMax`. A check that gives up by itself also reports `statesMax`. After a signal or a
+   * time limit, it is `interrupted`.
    */
   readonly ending: Ending | 'interrupted';
   /**
@@ -359,7 +360,7 @@ export interface SearchResult {
    * properties are undecided.
    */
   readonly isExplored: boolean;
-  /** Whether a constraint, a horizon or a maximum depth has excluded states. */
+  /** Whether a constraint, a limit on ticks or a maximum depth has excluded states. */
   readonly isBounded: boolean;
   /**
    * Present if the states were found as decision diagrams. Then `generatedStates`, `depth` and
@@ -411,14 +412,17 @@ export interface CoveringResult {
   readonly keepsMessages: boolean;
 }
 
-/** What the search in which stored times age has found. */
+/**
+ * The result of *aging*: a search over unbounded time, in which the clocks stand still and stored
+ * timestamps move into the past.
+ */
 export interface AgingResult {
   /**
-   * The verdict for unbounded time. Aging only tests samples, so the verdict is `holds` only if the
-   * zone search has proved every property.
+   * The verdict for unbounded time. This search only samples long waits, so the verdict is `holds`
+   * only if the search with symbolic time has proved every property.
    */
   readonly verdict: Verdict;
-  /** The number of distinct states that aging has found. */
+  /** The number of distinct states that the search over unbounded time has found. */
   readonly states: number;
   /** Ages up to this many milliseconds were exact. */
   readonly exactAgeMs: number;
@@ -427,9 +431,12 @@ export interface AgingResult {
    * this many milliseconds.
    */
   readonly exactGapMs: number;
-  /** Why aging has given up, if it has. */
+  /** Why the search over unbounded time has given up, if it has. */
   readonly why?: string;
-  /** If aging has given up, the longest horizon that was searched instead, in ticks. */
+  /**
+   * If the search over unbounded time has given up, the highest number of ticks that was searched
+   * instead.
+   */
   readonly horizon?: number;
 }
 
@@ -438,8 +445,8 @@ export interface AgingResult {
  */
 export interface Waits {
   /**
-   * The longest timer, lifetime or wait of a guard. If it exceeds the horizon, the search never
-   * sees it end.
+   * The longest timer, lifetime or wait of a guard. If it exceeds the model's limit on ticks, the
+   * search never sees it end.
    */
   readonly longest: Wait | undefined;
   /** A stored or sent time that lies between two ticks, so that no clock ever shows it. */
@@ -491,7 +498,7 @@ export type SearchOrder = 'breadth-first' | 'depth-first';
 /** The options of a search for states. */
 export interface SearchOptions {
   /**
-   * Asked regularly during slow work. If it returns true, the search pauses: see `SliceOptions`.
+   * Called regularly during slow work. If it returns true, the search pauses: see `SliceOptions`.
    * @hidden
    */
   readonly isPauseDue?: (() => boolean) | undefined;
@@ -557,7 +564,7 @@ export interface CheckProgress extends Progress {
   readonly search?: string | undefined;
   /** The bound on runs that this search is working on, if it has one. */
   readonly bound?: number | undefined;
-  /** The budget for work that the check is trying, if it has chosen one. */
+  /** The budget for stimuli and timers that the check is trying, if it has chosen one. */
   readonly budget?: number | undefined;
   /** A description of how the running search treats time. @internal */
   readonly timing?: string | undefined;

@@ -163,7 +163,8 @@ export class Sharing {
     objects.push(undefined);
     const note = noteOf(this.#build(number, this.#valueOf) as object)!;
     note.visit = this.#start;
-    // The first object isn't cached, because it is the context, which rarely recurs.
+    // Cache the new object, unless it contains a shared object or a constant, or is the outermost
+    // object. That one is the chart's context, which rarely recurs.
     if (place > 0 && this.#pair === pair) {
       this.#recent[slot] = note;
       this.#recentNumbers[slot] = number;

@@ -1,8 +1,8 @@
 /**
- * Tests whether aging is sound for the user's code, by repeating its calls with other times. Aging
- * keeps recent ages exact, and treats all long gaps between older times alike: these gaps are
- * called open. A failed test makes the ages more exact, or rules aging out. See
- * `docs/how-it-works/11-aging.md`.
+ * Tests whether aging is sound for the user's code, by repeating its calls with other times. In
+ * aging, the clock stands still and stored timestamps move into the past. It keeps recent ages
+ * exact, and treats all long gaps between older times alike: these gaps are called open. A failed
+ * test makes the ages more exact, or rules aging out. See `docs/how-it-works/11-aging.md`.
  */
 import { FaultlineError } from '../../../base/errors.ts';
 import { startTime } from '../../../protocol/clock-time.ts';
@@ -124,7 +124,8 @@ const secondsAndMinutesMs = multiples(minuteMs + 1000, 59);
 const thresholdTicksMax = 10_000;
 /**
  * If a result never stops changing as a timestamp gets older, ages are made exact up to this many
- * ticks, in case the search only has recent timestamps there. After that, aging gives up.
+ * ticks, in case the search only has recent timestamps there. Beyond that, the attempt to cover all
+ * time gives up.
  */
 const alwaysTicksMax = 64;
 /**
@@ -134,7 +135,8 @@ const alwaysTicksMax = 64;
 const sumsMax = 12;
 
 /**
- * Tests what aging assumes about each call of the user's code:
+ * Tests the assumptions about each call of the user's code that let a search keep the clock still
+ * and move timestamps into the past (aging):
  *
  * 1. If all timestamps and the clock are shifted to another date, the result is shifted likewise.
  * 2. If the inexact ("open") gaps between timestamps get longer, the result is the same, with its

@@ -1,14 +1,15 @@
 /**
- * How precisely a model has to know its past. A search starts with the least precision, and starts
- * again with more whenever a step or property turns out to need it. See ADR 26.
+ * How precisely states must keep the age of stored timestamps. A search starts with the least
+ * precision, and starts again with more whenever a step or property turns out to need it. See
+ * ADR 26.
  */
 import { startTime } from '../../../protocol/clock-time.ts';
 import type { Ages, Model } from '../../../protocol/model.ts';
 import { timeRangeMs, type FieldTime } from '../../../protocol/stored-times.ts';
 
 /**
- * Thrown if a step or a property can distinguish timestamps that the current precision of aging
- * merges.
+ * Thrown if a step or a property can distinguish timestamps whose ages the search currently treats
+ * as equal.
  */
 export class AgesTooCoarse extends Error {
   /** The precision to try next. */
@@ -21,12 +22,13 @@ export class AgesTooCoarse extends Error {
 }
 
 /**
- * Thrown if aging isn't sound for a model at any precision. The message is the reason, as a clause.
+ * Thrown if no precision of ages is enough to cover all time by moving timestamps into the past.
+ * The message is the reason, as a clause.
  */
 export class CannotAge extends Error {}
 
 /**
- * The lowest precision for aging: only the order of past timestamps is known. Ages up to the
+ * The lowest precision for the ages of stored timestamps: only their order is known. Ages up to the
  * maximum drift are exact, because a clock that is behind shows such a time.
  */
 export function firstAges({ time, faults }: Model): Ages {
@@ -36,8 +38,8 @@ export function firstAges({ time, faults }: Model): Ages {
 }
 
 /**
- * Runs `work` on a model whose timestamps age, and repeats it with more precision until that is
- * sufficient. Undefined if no precision is.
+ * Runs `work` on a model whose clocks stand still while its timestamps move into the past. Repeats
+ * it with more precise ages until they suffice. Undefined if no precision does.
  */
 export function withAges<Result>(model: Model, work: (aged: Model) => Result): Result | undefined {
   for (let ages = firstAges(model); ;) {

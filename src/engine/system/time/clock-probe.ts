@@ -18,9 +18,9 @@ const probedStatesMax = 1000;
 const clockless = new WeakSet<Model>();
 
 /**
- * Gives a model a default horizon if a short search finds a step that reads the clock. This is for
- * work that can't restart, such as a run in the lab. If the search misses such a step, the step
- * later throws an error that asks for a horizon.
+ * Gives a model a default limit on ticks (a horizon) if a short search finds a step that reads the
+ * clock. This is for work that can't restart, such as a run in the lab. If the search misses such a
+ * step, the step later throws an error that asks for a horizon.
  */
 export function withProbedHorizon(model: Model): Model {
   if (model.time.timeouts !== 'timed' || hasClocks(model) || clockless.has(model)) return model;

@@ -1,6 +1,7 @@
 /**
  * Finds out how long the processes of a model wait: for timers, for stored deadlines and in guards
- * that read the clock. A horizon, or a budget for a timer, only passes if it outlasts these waits.
+ * that read the clock. A check with a limit on ticks, or with a budget for a timer, only passes if
+ * the limit outlasts these waits.
  */
 import { FaultlineError } from '../../../base/errors.ts';
 import { isRealDate, latestTimeIn } from '../../../protocol/clock-time.ts';
@@ -125,7 +126,7 @@ export class ClockReads {
   /**
    * Notes the timers that a step starts, and the times that it stores or sends.
    *
-   * @throws HorizonNeeded if the default horizon is too short for them.
+   * @throws HorizonNeeded if the default limit on ticks is too short for them.
    */
   noteStep(step: LocalStep, reading: ClockReading, names: Vocabulary): void {
     const shown = ticksShown(reading);
@@ -144,7 +145,8 @@ export class ClockReads {
       const what = `the time in "${stored.field}" of ${role}`;
       const exact = (stored.time - timeAfter(0, time)) / tick;
       const ticks = Math.ceil(exact);
-      // A millisecond or two only make a time unique, or turn `>` into `>=`.
+      // Tolerate a millisecond or two, which code adds only to make a time unique, or to turn `>`
+      // into `>=`.
       const offMs = Math.abs(exact - Math.round(exact)) * tick;
       if (offMs > 2.5) this.between ??= { what, ticks: exact };
       this.#noteStart({ what, ticks: ticks - shown }, reading.time);
@@ -169,7 +171,7 @@ export class ClockReads {
    * Records how long it takes until a step's behavior stops changing with the clock. That finds
    * waits such as the guard `Date.now() - lastSeen > limit`, which stores no deadline.
    *
-   * @throws HorizonNeeded if the default horizon is too short for that.
+   * @throws HorizonNeeded if the default limit on ticks is too short for that.
    *
    * Cost: two steps, and up to 72 more if the wait is the longest so far.
    */
@@ -246,8 +248,8 @@ function wayOf(stepAt: StepAt, ticks: number): string | undefined {
 }
 
 /**
- * Whether a chart that ignores an event at the horizon would handle it later. Tries each tick up to
- * twice the horizon, and then the powers of 2.
+ * Whether a chart that ignores an event at the last explored tick (`horizon`) would handle it
+ * later. Tries each tick up to twice the horizon, and then the powers of 2.
  */
 export function isTakenLater(stepAt: StepAt, horizon: number): boolean {
   const near = Array.from({ length: 2 * horizon }, (_, at) => at + 1);

@@ -60,8 +60,8 @@ export interface ClockReading {
   /** The ticks by which the clock is ahead of true time; negative when it is behind. */
   readonly offset: number;
   /**
-   * Whether a step has depended on the clock at the horizon. Then the process might do something
-   * else later.
+   * Whether a step at the last explored tick has depended on the clock. If so, the process might do
+   * something else at a later time.
    */
   readonly isWatched: boolean;
 }

@@ -1,6 +1,6 @@
 /**
- * Finds out whether a long timer ever runs for long. If a reply always cancels it soon, its ticks
- * don't multiply the states, and the schedule needn't prefer zones.
+ * Finds out whether a long timer ever runs for long. If a reply always cancels the timer soon, its
+ * ticks don't multiply the states, and a check needn't prefer the search with symbolic time.
  */
 import { FaultlineError } from '../../../base/errors.ts';
 import { hasClocks, type Model } from '../../../protocol/model.ts';

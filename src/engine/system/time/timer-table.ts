@@ -239,8 +239,8 @@ export class TimerTable {
   }
 
   /**
-   * The local state after the process's accurate timers begin to suspect `others`, which have
-   * crashed or lost a message.
+   * The local state after `others` have crashed or lost a message, so that the process's accurate
+   * timers may stop waiting for them.
    */
   suspecting(local: number, others: readonly number[]): number {
     const { state, wake, suspects } = this.#process.local(local);
