@@ -91,7 +91,10 @@ export class FaultBudgets {
     this.numberOf({ counts: this.counters.map(() => 0), spent, down: 0, partition: 0 });
   }
 
-  /** Whether the model needs a fault record. */
+  /**
+   * Whether states must track counts of faults, stimuli or timeouts, the number of crashed
+   * processes, or the active partition.
+   */
   get isNeeded(): boolean {
     const hasCounters = this.counters.length + this.workCounters.length > 0;
     return hasCounters || this.#atOnce < Infinity || this.#partitions;

@@ -45,7 +45,10 @@ export interface Scope {
      */
     readonly sampledAfterMs?: number;
   };
-  /** The maximum number of times that each process took these stimuli and timers. */
+  /**
+   * The most times that a process may take a stimulus or timer in a run, by role and then by
+   * stimulus or timer.
+   */
   readonly budgets?: Budgets;
   /** The most timeouts and stimuli in a run. A timed model counts ticks instead of timeouts. */
   readonly events?: number;

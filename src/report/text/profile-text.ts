@@ -80,8 +80,8 @@ export function largestLines(
 }
 
 /**
- * Names parts of the state with their numbers of values, and the option that tells more. No lines
- * without any.
+ * Lines that list the parts of the state with the most values, and suggest `--profile` for details.
+ * Empty if there are no such parts.
  */
 export function mostValuesLines(
   largest: readonly ValueCount[],

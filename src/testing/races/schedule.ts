@@ -76,8 +76,8 @@ export class HangError extends Error {
 }
 
 /**
- * How much time may pass between two steps of a task without an injected pause. A whole schedule
- * allows twice as much.
+ * How early a timer may fire, to simulate that the other tasks are slow. The timers of one schedule
+ * may fire early by twice this in total. A longer injected pause raises both limits.
  */
 const slownessMs = 1000;
 /** A schedule with this many choices fails, on the assumption that its tasks never end. */
