@@ -268,7 +268,7 @@ describe('The role of etcd', () => {
     const faults = { crash: { max: 1, restart: true, roles: ['server'] } };
     // With only one reply, the crash may have lost the put before it ran.
     const isLost = (view: View) => heardIn(view)[1]?.succeeded === false;
-    expect(canReach({ server: etcd(), client }, isLost, { faults })).toBe(false);
+    expect(canReach({ server: etcd({ ordered: true }), client }, isLost, { faults })).toBe(false);
   });
 
   /**

@@ -142,7 +142,9 @@ describe('A key of Redis ages while the server is down:', () => {
 
   it('a key at a replica', () => {
     const client = twoRequests(...key, 1000);
-    const protocol = withClient(redis({ failovers: 1 }), client, restartOf('server'), timed);
+    // With an old primary, the engine also tells contexts apart by the order of their keys.
+    const server = redis({ failovers: 1, splitBrain: false });
+    const protocol = withClient(server, client, restartOf('server'), timed);
     expect(verdictOn(protocol)).toBe('violated');
   });
 });
