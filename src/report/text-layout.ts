@@ -1,5 +1,6 @@
-/** Colors a text for a terminal, or returns it unchanged. */
 import { eastAsianWidth } from 'get-east-asian-width';
+
+/** Colors a text for a terminal, or returns it unchanged. */
 export type Paint = (text: string) => string;
 
 /** The colors of a report. */

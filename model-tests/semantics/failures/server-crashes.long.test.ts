@@ -188,7 +188,12 @@ describe.each([false, true])('With cutsBroadcast %s, the crash of a server', (cu
   it('leaves no gap in the events of a watch of etcd', () => {
     const hasGap: Test = (got) =>
       got.some(({ revision }, at) => at > 0 && revision !== Number(got[at - 1]!.revision) + 1);
-    const protocol = ending(etcd(), [[watch], [put(1), put(2), put(3)]], hasGap, faults);
+    const protocol = ending(
+      etcd({ ordered: true }),
+      [[watch], [put(1), put(2), put(3)]],
+      hasGap,
+      faults,
+    );
     expect(plainVerdictOn(protocol)).toBe('holds');
   });
 });

@@ -142,10 +142,11 @@ describe('A key of Redis ages while the server is down:', () => {
 
   it('a key at a replica', () => {
     const client = twoRequests(...key, 1000);
-    // With an old primary, the engine also tells contexts apart by the order of their keys.
-    const server = redis({ failovers: 1, splitBrain: false });
-    const protocol = withClient(server, client, restartOf('server'), timed);
-    expect(verdictOn(protocol)).toBe('violated');
+    const protocol = withClient(redis({ failovers: 1 }), client, restartOf('server'), timed);
+    expect(checkSync(protocol).verdict).toBe('violated');
+    // A broken connection adds keys to the context in varying order. The engine tells these orders
+    // apart and the reference doesn't, so their counts only agree without broken connections.
+    expect(verdictOn(withServerVersion(protocol, 'beforeLag'))).toBe('violated');
   });
 });
 
