@@ -107,7 +107,8 @@ export const zooKeeperLeader = defineProtocol({
   id: 'zookeeper-leader',
   parameters: { workMs: integer({ min: 1, max: 10_000, default: 5999 }) },
   roles: ({ workMs }) => ({
-    zookeeper: ensemble({ clients: nodes, sessionTimeoutMs: 6000 }),
+    // The nodes write forever, so the backlog of a server that lags would keep growing.
+    zookeeper: ensemble({ clients: nodes, sessionTimeoutMs: 6000, staleReads: false }),
     node: role(worker, {
       count: 2,
       input: ({ index }) => ({ session: index + 1, workMs }),
