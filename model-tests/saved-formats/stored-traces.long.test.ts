@@ -36,7 +36,8 @@ describe('Traces stored by earlier versions', () => {
       rewatch(),
       { steps: 6, notes: 1 },
     ],
-    ['inserts-unordered.json', '#inserts/-?t=0.1&k=d1c182', inserts(), { steps: 1, notes: 1 }],
+    // A pool lets the second insert overtake the first, so today's rules have this run too.
+    ['inserts-unordered.json', '#inserts/-?t=0.1&k=d1c182', inserts(), { steps: 1, notes: 0 }],
   ])(
     'replay with their version of a server: %s and %s',
     async (name, link, protocol, { steps, notes }) => {

@@ -149,7 +149,8 @@ export const watchedElection = defineProtocol({
   id: 'election',
   parameters: { fixed: boolean() },
   roles: ({ fixed }) => ({
-    etcd: etcd<string>({}),
+    // The benchmarks count these states. Concurrent calls would multiply them by 15.
+    etcd: etcd<string>({ ordered: true }),
     member: role(member, { count: 2, input: ({ id }) => ({ id, fixed }) }),
   }),
   faults: { crash: { max: 1, processes: ['member1'] } },
