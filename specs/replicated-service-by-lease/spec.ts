@@ -24,7 +24,7 @@ import {
   leadersAmong,
   mayHaveLostLeader,
 } from '../replicated-service/properties.ts';
-import { replicaRole, stuckLeaderNote } from '../replicated-service/replica.ts';
+import { replicaRole, stuckLeaderNote } from '../replicated-service/spec.ts';
 import { looks, sentences } from './lab/looks.ts';
 import { mutations } from './mutations.ts';
 

@@ -31,7 +31,7 @@ describe('The READMEs of the specs', () => {
 
   it('link only to files that the package has, too', () => {
     const isShipped =
-      /^(?:specs\/(?:servers\/)?[\w-]+\/(?:extensions\/)?(?:README\.md|[\w-]+\.ts|pictures\/[\w-]+\.svg)|docs\/.+\.md)$/;
+      /^(?:specs\/(?:servers\/)?[\w-]+\/(?:extensions\/)?(?:README\.md|[\w-]+\.ts|pictures\/[\w-]+\.svg)|specs\/examples\/.+|docs\/.+\.md)$/;
     const targets = readdirSync(join(repositoryRoot, 'specs'), {
       recursive: true,
       encoding: 'utf8',
