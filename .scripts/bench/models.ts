@@ -130,10 +130,7 @@ const undeclared: Readonly<Record<string, string>> = {
  */
 function fixOf(example: string): readonly string[] {
   const name = undeclared[example];
-  return [
-    name ? `.scripts/bench/designs/undeclared.js#${name}` : designPath(example),
-    '--fixed',
-  ];
+  return [name ? `.scripts/bench/designs/undeclared.js#${name}` : designPath(example), '--fixed'];
 }
 
 /**

@@ -11,5 +11,7 @@ const repository = join(import.meta.dirname, '../..');
  */
 export function designPath(name: string): string {
   const example = `specs/examples/${name}`;
-  return existsSync(join(repository, example.split('#')[0]!)) ? example : `model-tests/designs/${name}`;
+  return existsSync(join(repository, example.split('#')[0]!))
+    ? example
+    : `model-tests/designs/${name}`;
 }

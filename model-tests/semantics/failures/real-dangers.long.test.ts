@@ -270,7 +270,11 @@ it('etcd sorts a range by key', async () => {
     asking: { entry, on: { '*': { guard: startsWithA, target: 'wrong' } } },
     wrong: {},
   };
-  const protocol = withClient(etcd({ ordered: true }), { context: { hasRun: true }, initial: 'asking', states }, {});
+  const protocol = withClient(
+    etcd({ ordered: true }),
+    { context: { hasRun: true }, initial: 'asking', states },
+    {},
+  );
   expect([await verdictOn(protocol), await verdictOn(earlier(protocol))]).toEqual([
     'violated',
     'holds',
