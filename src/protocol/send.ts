@@ -31,7 +31,8 @@ type Body<Emitted> =
   | (EventObject extends Emitted ? AnyEventObject : never);
 
 /**
- * Allows `undefined` in an optional field whose type lacks it, such as `set` in a table's `Update`.
+ * Allows `undefined` in an optional field whose type lacks it, such as `add` in a table's
+ * `Update`.
  * If a function returns one of two objects, TypeScript gives each object the keys of the other, as
  * `undefined`.
  */

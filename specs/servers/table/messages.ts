@@ -150,7 +150,7 @@ export interface Update<
   readonly type: 'update';
   readonly row: Id;
   /** `set column = value`. */
-  readonly set?: string extends keyof Columns ? UntypedFields : Written<Columns>;
+  readonly set?: (string extends keyof Columns ? UntypedFields : Written<Columns>) | undefined;
   /** `set column = column + amount`. A column that is null stays null. */
   readonly add?: string extends keyof Columns ? Readonly<Record<string, number>> : Amounts<Columns>;
   /** Whether the answer contains the changed row: `returning *`. */

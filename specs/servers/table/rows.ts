@@ -18,7 +18,7 @@ export type RowChange = Extract<TableRequest, { readonly type: 'update' | 'delet
 
 /** What an `update` writes. */
 export interface Assignments {
-  readonly set?: Fields;
+  readonly set?: Fields | undefined;
   readonly add?: Readonly<Record<string, number>>;
 }
 
