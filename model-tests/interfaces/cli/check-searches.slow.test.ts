@@ -7,7 +7,7 @@ const pingPong = `${fixtures}/ping-pong.ts`;
 describe('faultline check', () => {
   it('finds the same with --low-memory', async () => {
     const words = ['check', pingPong, '--mutation', 'twoBalls', '--low-memory', '--verbose'];
-    const { code, stdout, stderr } = await faultline([...words, '--no-shorten']);
+    const { code, stdout, stderr } = await faultline(words);
     expect({ code, stderr }).toEqual({ code: 1, stderr: '' });
     expect(stdout).toContain(' generated, depth 3; ');
     const saved = await faultline([...words, '--checkpoint', 'unused']);
