@@ -12,6 +12,19 @@ const machine = (context: string) =>
   `createMachine({ context: { size: ${context} }, initial: 'a', states: { a: { on: { go: { guard: ({ context }) => context.size === 5, target: 'b' } } }, b: { type: 'final' } } })`;
 const xstate = "import { createMachine } from 'xstate';\n";
 
+const aliases = { compilerOptions: { paths: { 'sizes/*': ['./lib/*'] } } };
+
+/** A project whose tsconfig.json, with the settings `root`, refers to one with `app`. */
+function projectWithAlias(name: string, root: object, app: object) {
+  const references = [{ path: './tsconfig.app.json' }];
+  return {
+    [`${name}/tsconfig.json`]: JSON.stringify({ ...root, references }),
+    [`${name}/tsconfig.app.json`]: JSON.stringify(app),
+    [`${name}/lib/five.ts`]: 'export const size = 5;',
+    [`${name}/main.ts`]: `${xstate}import { size } from 'sizes/five';\nexport const one = ${machine('size')};`,
+  };
+}
+
 const files = {
   'package.json': '{ "type": "module" }',
   '.env': 'VITE_SIZE=5\nSECRET=1',
@@ -28,6 +41,12 @@ const files = {
   'tsconfig.app.json': '{ "compilerOptions": { /* Vite */ "paths": { "#/*": ["./source/*"] } } }',
   'source/size.ts': 'export const size = 5;',
   'alias.ts': `${xstate}import { size } from '#/size';\nexport const one = ${machine('size')};`,
+  ...projectWithAlias('no-package', {}, { extends: '@tsconfig/not-installed', ...aliases }),
+  ...projectWithAlias('no-file', {}, { extends: './.nuxt/tsconfig.json', ...aliases }),
+  ...projectWithAlias('no-root-base', { extends: './.nuxt/tsconfig.json' }, aliases),
+  ...projectWithAlias('own-paths', { extends: '@tsconfig/not-installed', ...aliases }, {}),
+  ...projectWithAlias('inherited', {}, { extends: './base.json' }),
+  'inherited/base.json': JSON.stringify(aliases),
   'decorated/tsconfig.json':
     '{ "compilerOptions": { "experimentalDecorators": true, "paths": { "#/*": ["./*"] } } }',
   'decorated/size.ts':
@@ -127,6 +146,11 @@ describe('a file with a machine', () => {
     'example/main.ts',
     'random.ts',
     'alias.ts',
+    'no-package/main.ts',
+    'no-file/main.ts',
+    'no-root-base/main.ts',
+    'own-paths/main.ts',
+    'inherited/main.ts',
     'decorated/main.ts',
     'nest.ts',
     'glob.ts',

@@ -10,8 +10,9 @@ import {
   type OnResolveResult,
   type Plugin,
 } from 'esbuild';
+import type { TsConfigJson } from 'get-tsconfig';
 import { moduleUrl, ownFolder } from '../../base/package-files.ts';
-import { decodeText } from '../../report/decode-text.ts';
+import { decodeText, parseLenientJson } from '../../report/decode-text.ts';
 import { userFiles } from './user-files.ts';
 import { requireXStateOf } from './xstate-version.ts';
 
@@ -393,22 +394,26 @@ function packageIn(folder: string): PackageJson | undefined {
  * tsconfig.json, but Vite's templates declare `paths` in a referenced tsconfig.app.json.
  */
 async function aliasedFiles(path: string, from: string): Promise<readonly string[]> {
-  const { createPathsMatcher, getTsconfig, parseTsconfig } = await import('get-tsconfig');
-  const nearest = unlessInvalid(() => getTsconfig(from));
-  return (nearest?.config.references ?? []).flatMap((reference) => {
-    const target = resolve(dirname(nearest!.path), reference.path);
+  const { createPathsMatcher, findTsconfig, parseTsconfig } = await import('get-tsconfig');
+  const nearest = findTsconfig(from);
+  if (nearest === undefined) return [];
+  // A tsconfig.json doesn't inherit `references`.
+  return (ownSettings(nearest).references ?? []).flatMap((reference) => {
+    const target = resolve(dirname(nearest), reference.path);
     const file = target.endsWith('.json') ? target : join(target, 'tsconfig.json');
-    const matcher = unlessInvalid(() =>
-      createPathsMatcher({ path: file, config: parseTsconfig(file) }),
-    );
-    return matcher?.(path) ?? [];
+    // `parseTsconfig` throws if `extends` names a package that isn't installed, or a file that Nuxt
+    // or SvelteKit hasn't generated yet. The file's own `paths` still apply.
+    const config = unlessInvalid(() => parseTsconfig(file)) ?? ownSettings(file);
+    return unlessInvalid(() => createPathsMatcher({ path: file, config }))?.(path) ?? [];
   });
 }
 
-/**
- * Returns the result of `read`, or undefined if a tsconfig.json is invalid, as when it extends a
- * file that Nuxt or SvelteKit hasn't generated yet.
- */
+/** The settings of a tsconfig.json without inherited ones. Empty if the file can't be read. */
+function ownSettings(file: string): TsConfigJson {
+  return unlessInvalid(() => parseLenientJson(decodeText(readFileSync(file)))) ?? {};
+}
+
+/** Returns the result of `read`, or undefined if a tsconfig.json is missing or invalid. */
 function unlessInvalid<Result>(read: () => Result): Result | undefined {
   try {
     return read();
