@@ -115,6 +115,19 @@ describe('A log that is one JSON array', () => {
     expect((await read()).timers).toBe('a ],"\\{é');
   });
 
+  it.each<[string, string, Buffer]>([
+    ['an array', 'a.json', Buffer.from(`\uFEFF${pretty}`, 'utf16le')],
+    ['lines', 'a.log', Buffer.from(`\uFEFF${first}\r\n`, 'utf16le')],
+    ['big-endian', 'a.log', Buffer.from(`\uFEFF${first}\n`, 'utf16le').swap16()],
+    ['no byte order mark', 'a.log', Buffer.from(`${first}\n`, 'utf16le')],
+    ['big-endian without a mark', 'a.json', Buffer.from(pretty, 'utf16le').swap16()],
+    ['compressed', 'a.log.gz', gzipSync(Buffer.from(`\uFEFF${first}\n`, 'utf16le'))],
+  ])('is refused in UTF-16, like any log: %s', async (_title, name, content) => {
+    await expect(placesIn(content, name)).rejects.toThrow(
+      /a\.[\w.]+" is in UTF-16\.\s+Fix: save the file as UTF-8\./,
+    );
+  });
+
   it('can be empty, or one long line', async () => {
     expect([await placesIn('[]'), await placesIn(' [\n]\n')]).toEqual([[], []]);
     const places = await placesIn(JSON.stringify(Array(20_000).fill(events[1])));

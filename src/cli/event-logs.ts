@@ -3,6 +3,7 @@ import { basename, dirname, join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { createBrotliDecompress, createGunzip } from 'node:zlib';
 import { FaultlineError } from '../base/errors.ts';
+import { isMisreadUtf16 } from '../report/decode-text.ts';
 import { shellWord } from '../report/text-layout.ts';
 import type { LoggedEvent } from '../traces/logs/logged-event.ts';
 import { arrayElements, eventLengthMax, startsArray, type EventText } from './log-array.ts';
@@ -245,6 +246,13 @@ async function* entriesOf(file: string, onCut: OnCut): AsyncGenerator<LogEntry> 
     ? arrayElements(file, chunks())
     : lineValues(file, chunks(), onCut);
   try {
+    if (isMisreadUtf16(head)) {
+      throw new FaultlineError(
+        'FL604',
+        `The log "${file}" is in UTF-16.`,
+        'save the file as UTF-8.',
+      );
+    }
     for await (const { json, place } of texts) yield { event: eventIn(json, place), place };
   } finally {
     // Close the file, which an error in its first chunks would otherwise leave open.

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { decodeText, parseLenientJson } from './decode-text.ts';
+import { decodeText, isMisreadUtf16, parseLenientJson } from './decode-text.ts';
 
 it.each([
   ['UTF-8', [0x7b, 0xc3, 0xa9, 0x7d]],
@@ -13,3 +13,10 @@ it('reads a long string beside a comment, and refuses comments that never end', 
   expect(parseLenientJson(`["${long}", /* a */ "//", ]`)).toEqual([long, '//']);
   expect(() => parseLenientJson(`[1] ${'/* '.repeat(100_000)}`)).toThrow(SyntaxError);
 });
+
+it.each(['', '{}', '\0\0\0\0{}', '{\0\0\0\0', '// Caf\uFFFD'])(
+  "doesn't take %j for UTF-16",
+  (text) => {
+    expect(isMisreadUtf16(text)).toBe(false);
+  },
+);

@@ -8,6 +8,15 @@ export function decodeText(bytes: Uint8Array): string {
 }
 
 /**
+ * Whether a file that was decoded as UTF-8 is really in UTF-16, which `>` writes in Windows
+ * PowerShell. Its text then starts with an undecodable byte order mark, or every other character is
+ * a zero.
+ */
+export function isMisreadUtf16(text: string): boolean {
+  return /^(?:\uFFFD{2}|\0?[^\0]\0[^\0]\0)/.test(text);
+}
+
+/**
  * Reads JSON that a person may have written, with comments and trailing commas, as in
  * tsconfig.json.
  *

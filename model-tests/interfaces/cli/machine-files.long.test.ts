@@ -205,6 +205,28 @@ describe('a file with a machine', () => {
   });
 });
 
+describe('an imported file in UTF-16', () => {
+  it.each([
+    ['marked.ts', '\uFEFFexport default 5;'],
+    ['unmarked.ts', 'export default 5;'],
+    ['marked.json', '\uFEFF5'],
+  ])('is refused until it is saved as UTF-8: %s', async (name, text) => {
+    const main = `imports-${name}.ts`;
+    const source = `${xstate}import size from './${name}';\nexport const one = ${machine('size')};`;
+    writeFileSync(join(folder, main), source);
+    writeFileSync(join(folder, name), text, 'utf16le');
+    expect(await check(main)).toEqual({
+      code: 2,
+      says: expect.stringContaining(
+        `(${name}:1:0): The file is not in UTF-8. Fix: save the file as UTF-8.`,
+      ) as string,
+    });
+    writeFileSync(join(folder, name), text);
+    const { code, says } = await check(main);
+    expect([code, says]).toEqual([0, expect.stringContaining('visited: 2 states')]);
+  });
+});
+
 describe('a file that can be loaded only in part', () => {
   it.each([
     [

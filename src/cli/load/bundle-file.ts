@@ -13,6 +13,7 @@ import {
 import type { TsConfigJson } from 'get-tsconfig';
 import { moduleUrl, ownFolder } from '../../base/package-files.ts';
 import { decodeText, parseLenientJson } from '../../report/decode-text.ts';
+import { notUtf8 } from './load-error.ts';
 import { userFiles } from './user-files.ts';
 import { requireXStateOf } from './xstate-version.ts';
 
@@ -118,6 +119,8 @@ export async function bundlePartly(
   } catch (error) {
     const more = new Map(broken);
     for (const { location, text } of (error as Partial<BuildFailure>).errors ?? []) {
+      // A wrong encoding is easy to fix, and leaving the file out would change the result.
+      if (text === notUtf8) throw error;
       if (location !== null) more.set(resolve(location.file), `${location.file}: ${text}`);
     }
     if (more.size === broken.size || more.has(path)) throw error;

@@ -37,8 +37,13 @@ export function loadError(
   );
 }
 
+/** The text of the build error for a file in another encoding. */
+export const notUtf8 = 'The file is not in UTF-8.';
+
 function loadFix(message: string, isSyntax: boolean, when: 'loaded' | 'set up'): string {
-  if (/\uFFFD|encoding utf-8/.test(message)) return 'save the file as UTF-8.';
+  if (message.includes(notUtf8) || /\uFFFD|encoding utf-8/.test(message)) {
+    return 'save the file as UTF-8.';
+  }
   const missing = /Could not resolve "([^"]+)"/.exec(message)?.[1];
   if (missing !== undefined && !/^[./]/.test(missing)) {
     return `install the package, or move the machine to a file that doesn't import it.`;
@@ -118,7 +123,7 @@ function syntaxPlace(
     const [, file = '', line, column, says = ''] = esbuild;
     return {
       place: ` (${near(file)}:${line}:${column})`,
-      says: says.includes('\uFFFD') ? 'The file is not in UTF-8.' : says,
+      says: says.includes('\uFFFD') ? notUtf8 : says,
     };
   }
   const own = /module '([^']*)' does not provide an export named '(\w+)'/.exec(message);

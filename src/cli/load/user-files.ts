@@ -3,7 +3,8 @@ import { basename, dirname, extname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type Loader, type Plugin, transform } from 'esbuild';
 import { idleWorkerScript } from '../../base/embedded-scripts.ts';
-import { decodeText, parseLenientJson } from '../../report/decode-text.ts';
+import { decodeText, isMisreadUtf16, parseLenientJson } from '../../report/decode-text.ts';
+import { notUtf8 } from './load-error.ts';
 import { hiddenMachines } from './spec-exports.ts';
 
 const loaders = {
@@ -15,6 +16,7 @@ const loaders = {
   '.mjs': 'jsx',
   '.cjs': 'jsx',
   '.jsx': 'jsx',
+  '.json': 'json',
 } as const;
 
 /**
@@ -32,15 +34,14 @@ export const userFiles = (main: string, draft?: string): Plugin => ({
     initialOptions.define = { ...initialOptions.define, ...places };
     bundling.onLoad({ filter: /./, namespace: 'file' }, async (found) => {
       const path = withRealCase(found.path);
-      const typed = path === main ? draft : undefined;
-      if (extname(path).toLowerCase() === '.json') {
-        const value = parseLenientJson(typed ?? decodeText(readFileSync(path)));
-        return { contents: JSON.stringify(value), loader: 'json' };
-      }
       const loader = loaders[extname(path).toLowerCase() as keyof typeof loaders] as
         Loader | undefined;
       if (loader === undefined) return asset;
-      const text = typed ?? decodeText(readFileSync(path));
+      const text = (path === main ? draft : undefined) ?? decodeText(readFileSync(path));
+      if (isMisreadUtf16(text)) {
+        return { errors: [{ text: notUtf8, location: { file: path, line: 1 } }] };
+      }
+      if (loader === 'json') return { contents: JSON.stringify(parseLenientJson(text)), loader };
       const added =
         (await immerSetup(text, loader)) +
         (path === main ? await exportOfHidden(text, loader) : '');

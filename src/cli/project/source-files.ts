@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, matchesGlob, resolve, sep } from 'node:path';
 import { FaultlineError } from '../../base/errors.ts';
-import { decodeText } from '../../report/decode-text.ts';
+import { decodeText, isMisreadUtf16 } from '../../report/decode-text.ts';
 import type { CommandInput } from '../options/options.ts';
 
 const wildcard = /[*?{]/;
@@ -68,8 +68,9 @@ export function sourceFiles(argument: string): SourceFiles {
  * never run.
  */
 export function makesCharts(path: string): boolean {
+  const text = decodeText(readFileSync(path));
   // Any file in UTF-16 counts, so that it gets an error instead of being skipped.
-  return /^\uFFFD{2}|\b(?:createMachine|defineProtocol)\b/.test(decodeText(readFileSync(path)));
+  return isMisreadUtf16(text) || /\b(?:createMachine|defineProtocol)\b/.test(text);
 }
 
 /** The error for folders and globs without any machine. */
