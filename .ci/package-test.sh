@@ -63,6 +63,10 @@ withOtherVersions() {
   npm install --silent --no-audit --no-fund jest@30 fast-check@4
   exits 0 npx --no-install jest --testMatch '**/race.test.cjs' '**/program.test.cjs'
 
+  echo 'With Jest and fast-check 5'
+  npm install --silent --no-audit --no-fund fast-check@5
+  exits 0 env NODE_OPTIONS=--experimental-vm-modules npx --no-install jest --testMatch '**/program.test.cjs'
+
   echo 'Races without XState'
   mv node_modules/xstate xstate-aside
   exits 0 node --test race.test.cjs

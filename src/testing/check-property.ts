@@ -51,14 +51,22 @@ export function endlessStream<Value>(
  * Loads an optional package.
  *
  * @param packed - The package for npm to install, such as `fast-check@5`.
- * @throws Error with the installation command if it is missing.
+ * @throws Error with the installation command if it is missing, or with the flag that Jest needs to load it.
  */
 export async function needed<Module>(packed: string, load: () => Promise<Module>): Promise<Module> {
   try {
     return await load();
   } catch (error) {
-    if ((error as { code?: unknown }).code !== 'ERR_MODULE_NOT_FOUND') throw error;
+    const { code } = error as { code?: unknown };
     const [name] = packed.split(/(?<!^)@/);
+    // The CommonJS build calls `require`, which Jest replaces with its own.
+    if (code === 'ERR_REQUIRE_ESM') {
+      throw new Error(
+        `"${name}" is an ES module, which Jest loads only with a flag.\n  Fix: NODE_OPTIONS=--experimental-vm-modules npx jest`,
+        { cause: error },
+      );
+    }
+    if (code !== 'ERR_MODULE_NOT_FOUND' && code !== 'MODULE_NOT_FOUND') throw error;
     throw new Error(`"${name}" is not installed.\n  Fix: npm install --save-dev ${packed}`, {
       cause: error,
     });

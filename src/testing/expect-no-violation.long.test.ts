@@ -219,12 +219,22 @@ describe('ChosenRuns', () => {
 });
 
 describe('needed', () => {
-  it('says how to install a missing package', async () => {
-    const missing = Object.assign(new Error('not found'), { code: 'ERR_MODULE_NOT_FOUND' });
-    await expect(needed('@lamp/test@1.0.0', () => Promise.reject(missing))).rejects.toThrow(
-      '"@lamp/test" is not installed.\n  Fix: npm install --save-dev @lamp/test@1.0.0',
+  it.each(['ERR_MODULE_NOT_FOUND', 'MODULE_NOT_FOUND'])(
+    'says how to install a missing package: %s',
+    async (code) => {
+      const missing = Object.assign(new Error('not found'), { code });
+      await expect(needed('@lamp/test@1.0.0', () => Promise.reject(missing))).rejects.toThrow(
+        '"@lamp/test" is not installed.\n  Fix: npm install --save-dev @lamp/test@1.0.0',
+      );
+      const other = new Error('it throws');
+      await expect(needed('lamp@1', () => Promise.reject(other))).rejects.toBe(other);
+    },
+  );
+
+  it('names the flag with which Jest loads an ES module', async () => {
+    const refused = Object.assign(new Error('Must use import'), { code: 'ERR_REQUIRE_ESM' });
+    await expect(needed('lamp', () => Promise.reject(refused))).rejects.toThrow(
+      'Fix: NODE_OPTIONS=--experimental-vm-modules npx jest',
     );
-    const other = new Error('it throws');
-    await expect(needed('lamp@1', () => Promise.reject(other))).rejects.toBe(other);
   });
 });
