@@ -1,33 +1,23 @@
 import type { Envelope } from '../../protocol/role.ts';
-import { stateText } from '../../engine/statechart/chart.ts';
-import { serverTraits } from '../../protocol/server.ts';
-import { eventText, type Action } from '../../engine/system/action.ts';
-import type { ProcessRecord, StateRecord } from '../../engine/system/state-record.ts';
+import type { Action } from '../../engine/system/action.ts';
+import type { StateRecord } from '../../engine/system/state-record.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 import { stepsOf, type TakenStep } from '../../traces/simulation/step.ts';
 import { omissionLines, traceParts, type TracePart, type StepTextOptions } from '../step-text.ts';
-import {
-  fittedMessage,
-  fittedStateText,
-  type FittedMessage,
-  type PropertyFocus,
-} from './fitted-text.ts';
-import { actionStyles, actionText, strokeOf } from '../step-words.ts';
+import { fittedMessage, type PropertyFocus } from './fitted-text.ts';
+import { actionStyles, strokeOf } from '../step-words.ts';
 import {
   glyphsFor,
   hang,
   onOneLine,
   Row,
   shortened,
-  truncated,
   widthOf,
   wrap,
-  type Glyphs,
   type TextOptions,
-  type Tint,
 } from '../text-layout.ts';
 import { foldsOf } from '../idle-rounds.ts';
-import { isNested, reasonsOf, type Reasons } from '../reasons.ts';
+import { isNested, reasonsOf } from '../reasons.ts';
 import {
   describeStep,
   isReason,
@@ -36,6 +26,20 @@ import {
   type StepEffectText,
 } from '../step-description.ts';
 import { fitting } from '../value-text.ts';
+import { cutOffText, gapMax, gapMin, laneOf, sequenceLayout } from './sequence-layout.ts';
+import {
+  arrowRows,
+  eventRows,
+  everywhereRows,
+  joinedRows,
+  lastStatesRow,
+  nameRow,
+  statesRow,
+  textRows,
+  type Arrow,
+  type SequenceCanvas,
+  type SequenceText,
+} from './sequence-rows.ts';
 
 /** A sequence chart, and the processes that it omits because they take no step. */
 export interface SequenceChart {
@@ -45,9 +49,6 @@ export interface SequenceChart {
 
 /** A chart with more rows than this repeats the names of the processes at its end. */
 const screenRows = 40;
-
-/** In a brief chart, the rows that the text of a message may have above its arrow. */
-const briefRowsMax = 2;
 
 /**
  * Draws a trace as a message sequence chart, with a lane for each process and time running down.
@@ -72,7 +73,7 @@ export function sequenceChart(
   const parts = traceParts(steps, cycle?.start, foldsOf(trace, reasons));
   const layout = sequenceLayout(trace, drawnSteps(steps, parts), options.columns, glyphs);
   if (layout === undefined) return undefined;
-  const chart: Chart = { ...options, ...layout, glyphs, focus, reasons, cycle };
+  const chart: SequenceCanvas = { ...options, ...layout, glyphs, focus, reasons, cycle };
   const rows = [nameRow(chart), statesRow(chart, start, 'dim')];
   for (const part of parts) {
     const { kind, first, count } = part;
@@ -98,12 +99,12 @@ export function sequenceChart(
 
 /** Draws a run while it happens. The lanes are those of {@link sequenceChart}. */
 export class LiveSequenceChart {
-  readonly #chart: Chart;
+  readonly #chart: SequenceCanvas;
   readonly #options: TextOptions;
   readonly #start: StateRecord;
   #count = 0;
 
-  private constructor(chart: Chart, start: StateRecord, options: TextOptions) {
+  private constructor(chart: SequenceCanvas, start: StateRecord, options: TextOptions) {
     this.#chart = chart;
     this.#start = start;
     this.#options = options;
@@ -160,7 +161,11 @@ function omittedRows(count: number, options: TextOptions): readonly Row[] {
 }
 
 /** Draws folded steps as one. */
-function foldRows(chart: Chart, { state, depth }: TakenStep, text: string): readonly Row[] {
+function foldRows(
+  chart: SequenceCanvas,
+  { state, depth }: TakenStep,
+  text: string,
+): readonly Row[] {
   const { lanes, columns, numberWidth, glyphs } = chart;
   const fits = widthOf(text) + 5 <= lanes.at(-1)!.at - lanes[0]!.at;
   const rows = fits
@@ -174,12 +179,16 @@ function foldRows(chart: Chart, { state, depth }: TakenStep, text: string): read
   return rows;
 }
 
-function numberText({ numberWidth }: Chart, number: number): string {
+function numberText({ numberWidth }: SequenceCanvas, number: number): string {
   return String(number).padStart(numberWidth - 2);
 }
 
 /** The sentences of the scenes that begin in some steps. */
-function sceneRows({ reasons, columns }: Chart, first: number, count: number): readonly Row[] {
+function sceneRows(
+  { reasons, columns }: SequenceCanvas,
+  first: number,
+  count: number,
+): readonly Row[] {
   return Array.from({ length: count }, (_, index) => reasons?.sceneAt(first + index + 1) ?? [])
     .flat()
     .flatMap((says) => wrap(onOneLine(says), columns))
@@ -198,7 +207,12 @@ function cycleRow(): Row {
 }
 
 /** @param number - From 1. */
-function stepRows(chart: Chart, step: TakenStep, number: number, isLast: boolean): readonly Row[] {
+function stepRows(
+  chart: SequenceCanvas,
+  step: TakenStep,
+  number: number,
+  isLast: boolean,
+): readonly Row[] {
   const { action, state } = step.taken;
   const { glyphs, cycle, reasons, stepRowsMax } = chart;
   const described = describeStep(step, { detail: 'lane', glyphs, cycle, reasons });
@@ -237,7 +251,7 @@ function stepRows(chart: Chart, step: TakenStep, number: number, isLast: boolean
  * state of the process.
  */
 function pictured(
-  { reasons = reasonsOf(), glyphs }: Chart,
+  { reasons = reasonsOf(), glyphs }: SequenceCanvas,
   step: TakenStep,
   { label, effects }: StepDescription,
 ): StepDescription {
@@ -271,7 +285,7 @@ function pictured(
  */
 function inRows<Effect extends StepEffectText>(
   effects: readonly Effect[],
-  { columns, numberWidth, isPictured }: Chart,
+  { columns, numberWidth, isPictured }: SequenceCanvas,
 ) {
   const rows: Effect[][] = [[]];
   for (const effect of effects) {
@@ -284,7 +298,7 @@ function inRows<Effect extends StepEffectText>(
   return rows;
 }
 
-const effectStyles: Partial<Record<StepEffectText['kind'], Partial<ChartText>>> = {
+const effectStyles: Partial<Record<StepEffectText['kind'], Partial<SequenceText>>> = {
   context: { tint: 'dim' },
   look: { widthMin: 40 },
   observation: { tint: 'warn', widthMin: 60 },
@@ -293,25 +307,8 @@ const effectStyles: Partial<Record<StepEffectText['kind'], Partial<ChartText>>> 
   message: { widthMin: 24 },
 };
 
-/** Centers texts on a column in one row, or none without texts. They may cover other lanes. */
-function joinedRows(
-  chart: Chart,
-  state: StateRecord,
-  middle: number,
-  texts: readonly ChartText[],
-): readonly Row[] {
-  if (texts.length === 0) return [];
-  const { columns, numberWidth, glyphs } = chart;
-  const all = texts.map(({ text }) => text).join('; ');
-  const text = ` ${truncated(all, columns - numberWidth - 2, glyphs.cut)} `;
-  const at = Math.min(centered(middle, text), columns - widthOf(text));
-  const row = laneRow(chart, state);
-  row.put(Math.max(numberWidth, at), text, texts[0]?.tint);
-  return [row];
-}
-
 /** Draws the arrow of a message that a partition drops, if both processes have a lane. */
-function cutOffRows(chart: Chart, state: StateRecord, message: Envelope): readonly Row[] {
+function cutOffRows(chart: SequenceCanvas, state: StateRecord, message: Envelope): readonly Row[] {
   const [from, to] = [message.from, message.to].map((id) => {
     return chart.lanes.find((lane) => lane.id === id)?.at;
   });
@@ -320,11 +317,11 @@ function cutOffRows(chart: Chart, state: StateRecord, message: Envelope): readon
   return arrowRows(chart, state, arrow, { text: cutOffText(message), tint: 'bad' });
 }
 
-function middleOf({ lanes }: Chart): number {
+function middleOf({ lanes }: SequenceCanvas): number {
   return Math.round(((lanes[0]?.at ?? 0) + (lanes.at(-1)?.at ?? 0)) / 2);
 }
 
-function actionRows(chart: Chart, step: TakenStep, text: string): readonly Row[] {
+function actionRows(chart: SequenceCanvas, step: TakenStep, text: string): readonly Row[] {
   const { action, state } = step.taken;
   const { tint, glyph } = actionStyles[action.kind];
   if (!('process' in action)) return everywhereRows(chart, state, { text, tint });
@@ -356,7 +353,7 @@ function isBetweenProcesses(action: Action): action is MessageActionBetween {
   return 'from' in action && action.from !== action.process;
 }
 
-function arrowFor(chart: Chart, step: TakenStep, action: MessageActionBetween): Arrow {
+function arrowFor(chart: SequenceCanvas, step: TakenStep, action: MessageActionBetween): Arrow {
   const { glyphs } = chart;
   const from = laneOf(chart, action.from).at;
   const to = laneOf(chart, action.process).at;
@@ -370,334 +367,4 @@ function arrowFor(chart: Chart, step: TakenStep, action: MessageActionBetween): 
     line: isCopy ? glyphs.brokenLine : glyphs.line,
     end: end === 'cross' ? glyphs.bad : isCopy && end === 'open' ? glyphs.twice : head,
   };
-}
-
-/** The vertical line that stands for one process. */
-interface Lane {
-  readonly id: string;
-  /** The name above the lane, shortened if necessary. */
-  readonly name: string;
-  /** The column of the line. */
-  readonly at: number;
-  /**
-   * Whether the state of the process's chart is left out, which a built-in server model can ask
-   * for.
-   */
-  readonly hidesState?: boolean;
-}
-
-/** The layout of a sequence chart. */
-interface SequenceLayout {
-  readonly lanes: readonly Lane[];
-  /** The number of columns between lanes. */
-  readonly gap: number;
-  /** The number of columns for step numbers. */
-  readonly numberWidth: number;
-  /** The total number of columns. */
-  readonly columns: number;
-}
-
-const gapMin = 12;
-const gapMax = 32;
-/** The columns of an arrow in addition to its text: two spaces, a tail and a head. */
-const arrowExtra = 6;
-/** The distance from the receiver's lane to the end of an arrow that does not reach it. */
-const shortfall = 3;
-
-/**
- * Spaces the lanes of a sequence chart evenly, and no further apart than the texts need.
- *
- * Every process has a lane. If they do not fit, only those that take a step have one.
- *
- * @param drawn - The steps that are not omitted.
- * @returns Undefined if the chart does not fit the columns.
- */
-function sequenceLayout(
-  trace: Trace,
-  drawn: readonly TakenStep[],
-  columns: number,
-  glyphs: Glyphs,
-): SequenceLayout | undefined {
-  const steps = stepsOf(trace);
-  const numberWidth = String(steps.length).length + 3;
-  const room = (count: number) => Math.floor((columns - numberWidth) / count);
-  const all = trace.start.processes.map(({ id }) => id);
-  const involved = all.filter((id) => steps.some(({ taken }) => isAbout(taken.action, id)));
-  const shown = room(all.length) >= gapMin ? all : involved;
-  if (shown.length === 0 || room(shown.length) < gapMin) return undefined;
-  const gap = Math.max(
-    gapMin,
-    Math.min(wantedGap(trace, drawn, shown), room(shown.length), gapMax),
-  );
-  const lanes = shown.map((id, index) => ({
-    id,
-    name: shortened(onOneLine(id), gap - 2, glyphs.cut),
-    at: numberWidth + Math.floor(gap / 2) + index * gap,
-    hidesState: serverTraits(trace.model, id)?.hidesState === true,
-  }));
-  const isClear = new Set(lanes.map(({ name }) => name)).size === lanes.length;
-  return isClear ? { lanes, gap, numberWidth, columns } : undefined;
-}
-
-/** The text of a message that a partition drops. */
-function cutOffText(message: Envelope): string {
-  return `${onOneLine(eventText({ ...message }))} cut off`;
-}
-
-function isAbout(action: Action, id: string): boolean {
-  if (!('process' in action)) return false;
-  return action.process === id || ('from' in action && action.from === id);
-}
-
-function wantedGap(trace: Trace, steps: readonly TakenStep[], shown: readonly string[]): number {
-  const { start } = trace;
-  const states = [start, ...steps.map(({ state }) => state)].flatMap(({ processes }) =>
-    processes.filter(({ id }) => shown.includes(id)).map(({ state }) => stateText(state)),
-  );
-  const boxes = [...shown, ...states.map((state) => `[${state}]`)].map((text) => widthOf(text) + 2);
-  const actions = steps.map(({ taken }) => {
-    const { action } = taken;
-    // Steps of all processes use the full width, and the texts of crashes are wrapped.
-    if (!('process' in action) || action.kind === 'crash') return gapMin;
-    const width = widthOf(actionText(taken));
-    if (!('from' in action) || action.from === action.process) return width + 4;
-    const span = Math.abs(shown.indexOf(action.from) - shown.indexOf(action.process));
-    const needed = width + arrowExtra + (action.kind === 'deliver' ? 0 : shortfall);
-    return Math.ceil(needed / span);
-  });
-  const cutOff = steps
-    .flatMap((step) => step.cutOff)
-    .map((message) => {
-      const span = Math.abs(shown.indexOf(message.from) - shown.indexOf(message.to));
-      return Math.ceil((widthOf(cutOffText(message)) + arrowExtra + shortfall) / span);
-    });
-  return Math.max(...boxes, ...actions, ...cutOff);
-}
-
-/** The data needed to draw a row of a sequence chart. */
-interface Chart
-  extends
-    SequenceLayout,
-    Pick<StepTextOptions, 'isBrief' | 'showsFields' | 'stepRowsMax' | 'isPictured'> {
-  readonly glyphs: Glyphs;
-  readonly focus?: PropertyFocus | undefined;
-  readonly reasons?: Reasons;
-  readonly cycle?: Trace['cycle'];
-}
-
-/** A text on a lane or an arrow. */
-interface ChartText {
-  readonly text: string;
-  readonly tint: Tint | undefined;
-  /** The columns that it may take, even where lanes are closer together. */
-  readonly widthMin?: number;
-  /** Shortens the text to a width. By default, its end is cut off. */
-  readonly fitted?: (width: number) => FittedMessage;
-}
-
-/** An arrow between two columns. If `reaches` is false, it ends before the second. */
-interface Arrow {
-  readonly from: number;
-  readonly to: number;
-  readonly reaches: boolean;
-  readonly line: string;
-  readonly end: string;
-}
-
-/** The names of the processes above their lanes. */
-function nameRow({ lanes }: Chart): Row {
-  const row = new Row();
-  for (const { name, at } of lanes) row.put(centered(at, name), name, 'strong');
-  return row;
-}
-
-function lastStatesRow(chart: Chart, { state, path }: TakenStep): Row {
-  return statesRow(
-    chart,
-    state,
-    'strong',
-    path.map((step) => step.state),
-  );
-}
-
-/** The states of all processes in brackets. Charts without states are omitted. */
-function statesRow(
-  { lanes, gap, glyphs, focus, reasons, isPictured }: Chart,
-  { processes }: StateRecord,
-  tint: Tint,
-  earlier: readonly StateRecord[] = [],
-): Row {
-  const row = new Row();
-  for (const { id, at, hidesState } of lanes) {
-    if (hidesState === true) continue;
-    const process = processes.find((candidate) => candidate.id === id) as ProcessRecord;
-    const before = earlier.map((record) => record.processes[processes.indexOf(process)]?.state);
-    const isRead = (region: string) => focus?.hasRegion(id, region) === true;
-    const depth = Math.max(0, earlier.length - 1);
-    const look = isPictured && process.alive ? reasons?.lookStateOf(id, depth) : undefined;
-    const words = fittedStateText(
-      look ?? process.state,
-      { earlier: before, isRead },
-      gap - 3,
-      glyphs.cut,
-    );
-    if (words === '') continue;
-    const text = `[${words}]`;
-    row.put(centered(at, text), text, process.alive ? tint : 'bad');
-  }
-  return row;
-}
-
-/** Draws an arrow with its text on it or, if it is too short, above or beside it. */
-function arrowRows(
-  chart: Chart,
-  state: StateRecord,
-  arrow: Arrow,
-  { fitted, ...whole }: ChartText,
-): readonly Row[] {
-  const { glyphs, lanes } = chart;
-  const { text, tint } = whole;
-  const way = Math.sign(arrow.to - arrow.from);
-  const end = arrow.to - way * (arrow.reaches ? 1 : shortfall);
-  const row = laneRow(chart, state);
-  const left = Math.min(arrow.from, end);
-  const right = Math.max(arrow.from, end);
-  row.put(left, arrow.line.repeat(right - left + 1), tint);
-  for (const { at } of lanes) if (at > left && at < right) row.put(at, glyphs.crossing, tint);
-  row.put(arrow.from, way > 0 ? glyphs.leavesRight : glyphs.leavesLeft, 'dim');
-  row.put(end, arrow.end, tint);
-  const middle = Math.round((left + right) / 2);
-  const room = right - left - 5;
-  const fit = (width: number) =>
-    fitted?.(width) ?? { text: shortened(text, width, glyphs.cut), isTelling: true };
-  const short = fit(room);
-  const above =
-    widthOf(text) <= room
-      ? []
-      : rowsAbove(chart, state, middle, { ...whole, isTelling: short.isTelling });
-  if (above.length > 0) return [...above, row];
-  const before = left - chart.numberWidth - 3;
-  const after = chart.columns - right - 4;
-  const name = text.split(fitted ? '(' : /[ (]/)[0]!;
-  if (short.text.startsWith(name) || Math.max(before, after) <= room) {
-    row.put(centered(middle, ` ${short.text} `), ` ${short.text} `, tint);
-  } else {
-    const label = ` ${fit(Math.max(before, after)).text} `;
-    row.put(after >= before ? right + 2 : left - 1 - widthOf(label), label, tint);
-  }
-  return [row];
-}
-
-/**
- * The text of a message above its arrow. No rows if the text doesn't fit there and its short form
- * on the arrow says enough.
- */
-function rowsAbove(
-  chart: Chart,
-  state: StateRecord,
-  middle: number,
-  { isTelling, ...text }: ChartText & Pick<FittedMessage, 'isTelling'>,
-): readonly Row[] {
-  const { isBrief = false, showsFields = false, stepRowsMax, columns } = chart;
-  if (showsFields) return textRows(chart, state, middle, { ...text, widthMin: columns });
-  if (stepRowsMax !== undefined)
-    return joinedRows(chart, state, middle, stepRowsMax > 2 ? [text] : []);
-  const rows = textRows(chart, state, middle, text);
-  if (!isBrief || rows.length <= briefRowsMax) return rows;
-  const wide = textRows(chart, state, middle, { ...text, widthMin: columns });
-  return isTelling || wide.length > briefRowsMax ? [] : wide;
-}
-
-/** Draws a step of all processes as a text on a line across the lanes. */
-function everywhereRows(
-  chart: Chart,
-  state: StateRecord,
-  { text, tint }: ChartText,
-): readonly Row[] {
-  const { lanes, glyphs } = chart;
-  const left = lanes[0]?.at ?? 0;
-  const right = lanes.at(-1)?.at ?? 0;
-  const middle = Math.round((left + right) / 2);
-  const row = laneRow(chart, state);
-  row.put(left, glyphs.everywhere.repeat(right - left + 1), tint);
-  if (widthOf(text) + 5 > right - left) {
-    const widthMin = chart.isPictured ? chart.columns : 0;
-    return [row, ...textRows(chart, state, middle, { text, tint, widthMin })];
-  }
-  row.put(centered(middle, ` ${text} `), ` ${text} `, tint);
-  return [row];
-}
-
-/**
- * Draws a step of one process as a symbol on its lane with a text beside it, to the right if it
- * fits.
- */
-function eventRows(
-  chart: Chart,
-  state: StateRecord,
-  sign: string,
-  { at, text, tint }: ChartText & { readonly at: number },
-): readonly Row[] {
-  const { gap, columns, lanes, numberWidth } = chart;
-  const longest = Math.max(...text.split(' ').map(widthOf));
-  // The text may cover other lanes, but must stay within the chart.
-  const space = { right: columns - at - 2, left: at - 1 - numberWidth };
-  const isLast = lanes.at(-1)?.at === at;
-  const roomRight = isLast ? space.right : gap - 3;
-  const roomLeft = lanes[0]?.at === at ? space.left : gap - 3;
-  const toRight = longest <= roomRight || roomRight >= roomLeft;
-  const room = Math.max(toRight ? roomRight : roomLeft, longest);
-  const wrapped = wrap(text, Math.min(room, toRight ? space.right : space.left));
-  const isOneRow = chart.isPictured && widthOf(text) <= Math.max(space.left, space.right);
-  if (wrapped.length > 1 && (chart.stepRowsMax !== undefined || isOneRow)) {
-    const isRight = widthOf(text) <= space.right || space.right >= space.left;
-    const line = truncated(text, isRight ? space.right : space.left, chart.glyphs.cut);
-    return [eventRow(isRight, line, 0)];
-  }
-  return wrapped.map((line, index) => eventRow(toRight, line, index));
-
-  function eventRow(isRight: boolean, line: string, index: number): Row {
-    const row = laneRow(chart, state);
-    if (index === 0) row.put(at, sign, tint);
-    row.put(isRight ? at + 2 : at - 1 - widthOf(line), line, tint);
-    return row;
-  }
-}
-
-/** Centers a text on a column, in as many rows as it needs. */
-function textRows(
-  chart: Chart,
-  state: StateRecord,
-  middle: number,
-  { text, tint, widthMin = 0 }: ChartText,
-): readonly Row[] {
-  const { gap, numberWidth, columns } = chart;
-  // Text is wrapped to stay between the lanes. A single long word may cover them.
-  const longest = Math.max(...text.split(' ').map(widthOf));
-  const width = Math.min(Math.max(gap - 2, longest, widthMin), columns - numberWidth);
-  return wrap(text, width).map((line) => {
-    const row = laneRow(chart, state);
-    const at = Math.min(centered(middle, line), columns - widthOf(line));
-    row.put(Math.max(numberWidth, at), line, tint);
-    return row;
-  });
-}
-
-/** Finds the lane of a process, which must exist. */
-function laneOf({ lanes }: SequenceLayout, id: string): Lane {
-  return lanes.find((lane) => lane.id === id) as Lane;
-}
-
-function laneRow({ lanes, glyphs }: Chart, { processes }: StateRecord): Row {
-  const row = new Row();
-  for (const { id, at } of lanes) {
-    const process = processes.find((candidate) => candidate.id === id);
-    const isUp = process?.alive === true && process.paused !== true;
-    row.put(at, isUp ? glyphs.lane : glyphs.downLane, 'dim');
-  }
-  return row;
-}
-
-function centered(middle: number, text: string): number {
-  return middle - Math.floor(widthOf(text) / 2);
 }
