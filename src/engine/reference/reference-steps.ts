@@ -50,7 +50,7 @@ import {
 } from './reference-network.ts';
 
 /** A step of a chart, and whether it depends on the clock. */
-interface ChartStep {
+export interface ChartStep {
   readonly step: LocalStep;
   readonly readsClock: boolean;
   /**

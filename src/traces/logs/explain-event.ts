@@ -4,23 +4,14 @@ import type { Model } from '../../protocol/model.ts';
 import { hasTrait } from '../../protocol/property-scopes.ts';
 import { withLogRules } from '../../protocol/log-rules.ts';
 import { nonceType, type ProcessId } from '../../protocol/role.ts';
-import type { View } from '../../protocol/view.ts';
 import { nodesOf } from '../../engine/statechart/chart.ts';
 import { jsonData } from '../../protocol/plain-data.ts';
-import type { LocalStep } from '../../engine/statechart/local-step.ts';
 import { stimuliIn } from '../../engine/statechart/stimuli.ts';
 import { labelOf, type Action, type EventData } from '../../engine/system/action.ts';
 import { jsonKey } from '../../engine/system/steps.ts';
-import { chartStep, emitAll, startedStep } from '../../engine/reference/reference-steps.ts';
+import { startedStep } from '../../engine/reference/reference-steps.ts';
 import { messageKey } from '../../engine/reference/reference-network.ts';
-import { TimerNames } from '../../engine/reference/reference-records.ts';
-import type {
-  ReferenceMessage,
-  ReferenceProcess,
-  ReferenceState,
-} from '../../engine/reference/reference-state.ts';
-import { viewOfReference } from '../../engine/reference/reference-view.ts';
-import { Reference } from '../../engine/reference/reference.ts';
+import type { ReferenceMessage, ReferenceProcess } from '../../engine/reference/reference-state.ts';
 import {
   asRulesSee,
   sendByChart,
@@ -29,7 +20,6 @@ import {
   withReceipt,
 } from './allowed-sends.ts';
 import type { LoggedEvent, OptionalKind } from './logged-event.ts';
-import { startTime } from '../../protocol/clock-time.ts';
 import {
   atTimeOf,
   emissionText,
@@ -39,27 +29,23 @@ import {
   type FollowedStep,
 } from './explanation.ts';
 import { LogNetwork } from './log-network.ts';
+import { emissionsOf, isChartStep, LogStepper } from './log-stepper.ts';
 
 /**
  * Finds the steps of a model that explain the next event of a log, given a behavior that explains
  * the earlier events.
  *
- * It takes the steps of {@link Reference}, which `check` explores too.
+ * It takes the steps of the reference interpreter, which `check` explores too.
  */
 export class EventExplainer {
   readonly model: Model;
   /** The explanation of the empty log, from which all others start. */
   readonly first: Explanation;
   readonly network: LogNetwork;
-  readonly #names: TimerNames;
-  readonly #reference: Reference;
+  readonly #stepper: LogStepper;
   readonly #unlogged: ReadonlySet<OptionalKind | 'answer'>;
   readonly #silent: ReadonlySet<ProcessId>;
   readonly #keepsPath: boolean;
-  /** Whether a chart or a property has read the clock, so that events need their time. */
-  #needsTimes = false;
-  /** For each process, whether its first step reads the clock. */
-  #startsReadClock: readonly boolean[] = [];
 
   constructor(
     given: Model,
@@ -75,32 +61,13 @@ export class EventExplainer {
     const model = isExact ? given : withLogRules(given, (id) => !this.isHidden(id, 'sent'));
     this.model = model;
     this.network = new LogNetwork(model, this.#unlogged);
-    this.#names = new TimerNames(model);
-    this.#reference = new Reference(model, startTime);
-    const state = this.#reference.start(0);
-    const violated = this.#violatedIn(state);
-    this.first = {
-      state,
-      before: state,
-      owed: new Map(),
-      unsent: [],
-      receipts: new Map(),
-      uncheckedFields: { ignored: [], assumed: [] },
-      started: new Set(),
-      beforeCrash: new Map(),
-      steps: [],
-      missing: [],
-      unlogged: 0,
-      violated,
-      violatedNow: violated,
-      inputs: model.starts[0] ?? [],
-      path: undefined,
-    };
+    this.#stepper = new LogStepper(model, this.network);
+    this.first = this.#stepper.first;
   }
 
   /** The actions that a process can take. */
   allowed({ state }: Explanation, id: ProcessId): readonly string[] {
-    const labels = this.#reference.successors(state).flatMap(({ action }) => {
+    const labels = this.#stepper.reference.successors(state).flatMap(({ action }) => {
       return 'process' in action && action.process === id ? [labelOf(action)] : [];
     });
     return [...new Set(labels)];
@@ -111,53 +78,14 @@ export class EventExplainer {
     return this.#unlogged.has(kind) || this.#silent.has(id);
   }
 
-  /** The safety properties that a state violates, or the step that leads to it. */
-  #violatedIn(state: ReferenceState, before?: ReferenceState): readonly string[] {
-    const view = this.#view(state);
-    return Object.entries(this.model.properties).flatMap(([name, property]) => {
-      const unless = (holds: unknown) => {
-        if (typeof holds === 'boolean') return holds ? [] : [name];
-        const problem = `The property "${name}" gave ${String(holds)}, which is not a boolean.`;
-        throw new FaultlineError('FL302', problem, 'return true or false.');
-      };
-      if (!hasTrait(property, 'isAssertion')) return [];
-      if (!hasTrait(property, 'readsStep')) return unless(property.holds(view));
-      if (before === undefined) return [];
-      return unless(property.holds(this.#view(before), view));
-    });
-  }
-
-  /**
-   * A state as properties see it. If a process reads the clock when it starts but hasn't logged its
-   * start yet, it is shown as if it started now.
-   */
-  #view(state: ReferenceState): View {
-    const { loggedNowMax: loggedNow } = state;
-    const onTime = () => (this.#needsTimes = true);
-    if (loggedNow === undefined) return viewOfReference(this.model, this.#names, state, { onTime });
-    const { state: first, inputs } = this.first;
-    if (this.#startsReadClock.length === 0) {
-      this.#startsReadClock = first.processes.map(
-        (process, index) => this.#startOf(first, process, inputs[index] ?? 0).readsClock,
-      );
-    }
-    const processes = state.processes.map((process, index) => {
-      const isUnstarted = process.state === first.processes[index]!.state;
-      if (!isUnstarted || !this.#startsReadClock[index]!) return process;
-      const { step } = this.#startOf({ ...state, loggedNow }, process, inputs[index] ?? 0);
-      return { ...process, state: step.next };
-    });
-    return viewOfReference(this.model, this.#names, { ...state, processes }, { onTime });
-  }
-
   /** Whether a chart or a property has read the clock so far. */
   get readsClock(): boolean {
-    return this.#needsTimes;
+    return this.#stepper.needsTimes;
   }
 
   keyOf({ state, owed, violated, receipts }: Explanation): string {
     const requests = [...receipts.values()].map((all): unknown => all.at(-1)?.request);
-    return `${this.#reference.key(state)} ${JSON.stringify([[...owed], violated, requests])}`;
+    return `${this.#stepper.reference.key(state)} ${JSON.stringify([[...owed], violated, requests])}`;
   }
 
   /** The explanation after each step that a process can take and that the log leaves out. */
@@ -169,7 +97,7 @@ export class EventExplainer {
     const stimuli = stimuliIn(process.declaration, process.state.snapshot);
     const isHidden = (kind: OptionalKind) => this.isHidden(id, kind);
     const timers = [
-      ...new Set(process.state.timers.map((timer) => this.#names.nameOf(process, timer))),
+      ...new Set(process.state.timers.map((timer) => this.#stepper.names.nameOf(process, timer))),
     ];
     const candidates: readonly (readonly Action[])[] = [
       ...(isHidden('timer')
@@ -189,9 +117,9 @@ export class EventExplainer {
         : []),
     ];
     return candidates.flatMap((actions) => {
-      const next = this.#after(explanation, actions);
+      const next = this.#stepper.after(explanation, actions);
       if (next === undefined || actions.length === 0) return [];
-      const judged = this.#judged(explanation, next.steps);
+      const judged = this.#stepper.judged(explanation, next.steps);
       return [{ ...next, ...judged, missing: [...missing, ...next.steps], unlogged: unlogged + 1 }];
     });
   }
@@ -207,7 +135,7 @@ export class EventExplainer {
     const event = events[0] as LoggedEvent;
     const { inputs } = processIn(explanation.state, event.process).declaration;
     const others = inputs.flatMap(
-      (_, choice) => this.#withInput(explanation, event.process, choice) ?? [],
+      (_, choice) => this.#stepper.withInput(explanation, event.process, choice) ?? [],
     );
     return [explanation, ...others].flatMap((given) => {
       const one = atTimeOf(event, given);
@@ -227,63 +155,7 @@ export class EventExplainer {
     const steps = [...explanation.missing, ...next.steps];
     const before = explanation.path;
     const path = this.#keepsPath ? { steps, events: (before?.events ?? 0) + 1, before } : undefined;
-    return { ...next, ...this.#judged(explanation, next.steps), steps, missing: [], path };
-  }
-
-  /** Evaluates the properties in the states after some steps. */
-  #judged(
-    { violated, violatedNow, missing }: Explanation,
-    steps: readonly FollowedStep[],
-  ): Pick<Explanation, 'violated' | 'violatedNow'> {
-    const found = steps.flatMap((step) => this.#violatedIn(step.after, step.before));
-    // Violations in steps that the log omits are reported with the next logged event.
-    const sinceEvent = missing.length === 0 ? found : [...violatedNow, ...found];
-    const isNew = found.some((name) => !violated.includes(name));
-    return {
-      violated: isNew ? [...new Set([...violated, ...found])] : violated,
-      violatedNow: sinceEvent,
-    };
-  }
-
-  /**
-   * Revises an explanation so that a process that hasn't acted yet starts with another of its
-   * inputs.
-   */
-  #withInput(explanation: Explanation, id: ProcessId, choice: number): Explanation | undefined {
-    const { state, started, inputs } = explanation;
-    const process = processIn(state, id);
-    const index = state.processes.indexOf(process);
-    const isUnchanged = process.state === this.first.state.processes[index]?.state;
-    if (!isUnchanged || choice === inputs[index]) return undefined;
-    const first = this.#startOf(state, process, inputs[index] ?? 0).step;
-    const { step } = this.#startOf(state, process, choice);
-    const [sent, sentNow] = [first, step].map((one) => JSON.stringify(emissionsOf(one)));
-    // The log already shows what the process emitted at its start, so the other input must emit the
-    // same.
-    if (started.has(id) && sent !== sentNow) return undefined;
-    const next = this.#withStart(state, process, step);
-    return next && { ...explanation, state: next, inputs: inputs.with(index, choice) };
-  }
-
-  #startOf(state: ReferenceState, process: ReferenceProcess, choice: number) {
-    const input = process.declaration.inputs[choice];
-    return chartStep(this.model, state, process, { kind: 'start', input });
-  }
-
-  /**
-   * The state with a process's first step replaced by another one. Undefined if a message from the
-   * original first step is no longer in flight.
-   */
-  #withStart(
-    state: ReferenceState,
-    process: ReferenceProcess,
-    step: LocalStep,
-  ): ReferenceState | undefined {
-    const { id } = process.declaration;
-    const old = this.first.state.inFlight.filter(({ from }) => from === id);
-    if (old.some((letter) => !state.inFlight.includes(letter))) return undefined;
-    const inFlight = state.inFlight.filter((letter) => !old.includes(letter));
-    return emitAll(this.model, { state: { ...state, inFlight }, process, step });
+    return { ...next, ...this.#stepper.judged(explanation, next.steps), steps, missing: [], path };
   }
 
   /**
@@ -312,7 +184,7 @@ export class EventExplainer {
       }
     }
     return ways.flatMap((way) => {
-      const next = this.#after(explanation, way);
+      const next = this.#stepper.after(explanation, way);
       return next === undefined ? [] : [{ ...next, unlogged: explanation.unlogged + 1 }];
     });
   }
@@ -336,7 +208,7 @@ export class EventExplainer {
     const { state, unlogged } = next;
     const isKept = this.network.networkFor(event.message, id).delivery === 'keeps';
     const delivered =
-      this.#after(next, this.network.deliveryOf(state, event.message, id) ?? []) ?? next;
+      this.#stepper.after(next, this.network.deliveryOf(state, event.message, id) ?? []) ?? next;
     const inFlight = state.inFlight.filter((one) => isKept || one.to !== id);
     if (!isKept) inFlight.push(...delivered.state.inFlight.filter((one) => one.to === id));
     return [
@@ -382,9 +254,9 @@ export class EventExplainer {
     const whole = this.explain(explanation, event);
     const last = typeof whole === 'string' ? undefined : whole.steps.at(-1);
     if (typeof whole === 'string' || last === undefined || !isChartStep(last.action)) return [];
-    const step = startedStep(this.model, this.#names, last.before, last.action);
+    const step = startedStep(this.model, this.#stepper.names, last.before, last.action);
     const running = processIn(last.before, id);
-    return this.#reference.successors(last.before).flatMap(({ action, state }) => {
+    return this.#stepper.reference.successors(last.before).flatMap(({ action, state }) => {
       if (action.kind !== 'crash' || action.process !== id || action.during === undefined)
         return [];
       if (step === undefined || labelOf(action.during.action) !== labelOf(last.action)) return [];
@@ -413,7 +285,7 @@ export class EventExplainer {
   explain(explanation: Explanation, event: LoggedEvent): Explanation | string {
     const next = this.#explainNow(atTimeOf(event, explanation), event);
     const isStep = ['started', 'timer', 'stimulus', 'received'].includes(event.kind);
-    if (!this.#needsTimes || !isStep || typeof event.now === 'number') return next;
+    if (!this.#stepper.needsTimes || !isStep || typeof event.now === 'number') return next;
     throw new FaultlineError(
       'FL206',
       `The protocol reads the clock, and an event "${event.kind}" of ${event.process} in the log has no time.`,
@@ -442,8 +314,9 @@ export class EventExplainer {
         return this.#crashed(explanation, id);
       case 'timer':
         return (
-          this.#after(explanation, [{ kind: 'timeout', process: id, timer: event.timer }]) ??
-          `The timer "${event.timer}" of ${id} does not run.`
+          this.#stepper.after(explanation, [
+            { kind: 'timeout', process: id, timer: event.timer },
+          ]) ?? `The timer "${event.timer}" of ${id} does not run.`
         );
       case 'stimulus':
         return this.#stimulated(explanation, process, event.event);
@@ -453,7 +326,7 @@ export class EventExplainer {
         if (steps === undefined) {
           return `${id} receives "${type}" from ${String(from)}, which did not send it.`;
         }
-        const received = this.#after(explanation, steps);
+        const received = this.#stepper.after(explanation, steps);
         if (received !== undefined) {
           this.network.noteRepeatable(received.state, event.message, id);
           return received;
@@ -467,7 +340,7 @@ export class EventExplainer {
         const isIgnored =
           this.network.networkFor(event.message, id).delivery === 'keeps' &&
           process.wake === undefined &&
-          !this.#handles(state, process, request);
+          !this.#stepper.handles(state, process, request);
         if (!isIgnored) return `${id} can't receive "${type}" now.`;
         return withReceipt({ ...explanation, before: state, steps: [] }, process, request);
       }
@@ -482,7 +355,7 @@ export class EventExplainer {
     const { id, chooseStimuli, logRules } = process.declaration;
     const event = process.wake === undefined ? declaredAs(process, logged) : undefined;
     // Without a transition for it, a chart ignores an event, and the model has no action for it.
-    if (event === undefined || !this.#handles(explanation.state, process, event))
+    if (event === undefined || !this.#stepper.handles(explanation.state, process, event))
       return { ...explanation, before: explanation.state, steps: [] };
     // With log rules, the model accepts any event as a stimulus, so check here that the role
     // declares its type.
@@ -494,24 +367,10 @@ export class EventExplainer {
       );
     return (
       (isPossible
-        ? this.#after(explanation, [{ kind: 'stimulus', process: id, event }])
+        ? this.#stepper.after(explanation, [{ kind: 'stimulus', process: id, event }])
         : undefined) ??
       `${id} handles ${JSON.stringify(logged)}, which the protocol does not declare as a stimulus${chooseStimuli === undefined ? '' : ' in this state'}.`
     );
-  }
-
-  /** Whether the chart of a process has a transition for an event now. */
-  #handles(state: ReferenceState, process: ReferenceProcess, event: EventData): boolean {
-    try {
-      const { step, readsClock } = chartStep(this.model, state, process, { kind: 'event', event });
-      this.#needsTimes ||= readsClock;
-      return step.taken;
-    } catch (error) {
-      // The chart may throw for a stimulus that the role doesn't offer in this state. If the role
-      // does offer it, the real step throws the error again.
-      if (process.declaration.chooseStimuli === undefined) throw error;
-      return true;
-    }
   }
 
   #started(explanation: Explanation, id: ProcessId): Explanation | string {
@@ -526,17 +385,18 @@ export class EventExplainer {
         return `${id} can't act before it starts.`;
       }
       const choice = inputs[state.processes.indexOf(process)] ?? 0;
-      const { step, readsClock } = this.#startOf(state, process, choice);
-      this.#needsTimes ||= readsClock;
+      const { step, readsClock } = this.#stepper.startOf(state, process, choice);
+      this.#stepper.needsTimes ||= readsClock;
       // The start time of the process is only known now, so redo its first step if that reads the
       // clock.
-      const next = (readsClock ? this.#withStart(state, process, step) : undefined) ?? state;
+      const next =
+        (readsClock ? this.#stepper.withStart(state, process, step) : undefined) ?? state;
       const first = new Map([...owed, [id, emissionsOf(step)]]);
       return { ...now, state: next, before: state, steps: [], owed: first };
     }
     // A process can't log its own crash: a second start implies it.
     const crash: readonly Action[] = wake === undefined ? [{ kind: 'crash', process: id }] : [];
-    const restarted = this.#after(now, [...crash, { kind: 'restart', process: id }]);
+    const restarted = this.#stepper.after(now, [...crash, { kind: 'restart', process: id }]);
     return restarted ?? `${id} can't restart.`;
   }
 
@@ -547,7 +407,9 @@ export class EventExplainer {
       return { ...explanation, before: explanation.state, steps: [] };
     }
     const beforeCrash = new Map([...explanation.beforeCrash, [id, process]]);
-    const crashed = this.#after({ ...explanation, beforeCrash }, [{ kind: 'crash', process: id }]);
+    const crashed = this.#stepper.after({ ...explanation, beforeCrash }, [
+      { kind: 'crash', process: id },
+    ]);
     return crashed ?? `${id} can't crash in this protocol.`;
   }
 
@@ -571,7 +433,7 @@ export class EventExplainer {
         typeof cause === 'string'
           ? { kind: 'timeout', process: id, timer: cause }
           : { kind: 'stimulus', process: id, event: cause };
-      const next = this.#after(withoutUnsent(current, id), [action]);
+      const next = this.#stepper.after(withoutUnsent(current, id), [action]);
       if (next === undefined) return direct;
       steps.push(...next.steps);
       current = next;
@@ -590,7 +452,7 @@ export class EventExplainer {
     const informed = (this.isHidden(id, 'received') ? state.inFlight : [])
       .filter(({ from, to }) => from === data.to && to === id)
       .map(({ from, message }) => ({ ...message, from }))
-      .filter((request) => !this.#handles(state, process, request))
+      .filter((request) => !this.#stepper.handles(state, process, request))
       .reduce((before, request) => withReceipt(before, process, request), explanation);
     const next = sendByRules(this.model, informed, process, data);
     if (typeof next === 'string') return next;
@@ -630,7 +492,7 @@ export class EventExplainer {
       Object.keys(understood).every((field) => field in event.message)
     )
       return false;
-    return this.#handles(state, processIn(state, event.process), {
+    return this.#stepper.handles(state, processIn(state, event.process), {
       ...understood,
       from: event.message.from,
     });
@@ -660,51 +522,6 @@ export class EventExplainer {
       return !this.isHidden(id, 'to' in event ? 'sent' : 'observed');
     });
   }
-
-  /** The explanation after some actions; undefined if one of them is not enabled. */
-  #after(explanation: Explanation, actions: readonly Action[]): Explanation | undefined {
-    let { state, owed, unsent, receipts } = explanation;
-    const steps: FollowedStep[] = [];
-    for (const action of actions) {
-      const before = state;
-      const started = isChartStep(action)
-        ? startedStep(this.model, this.#names, state, action)
-        : undefined;
-      if (started !== undefined) {
-        this.#needsTimes ||= started.readsClock === true;
-        state = emitAll(this.model, started);
-        const { id, logRules } = started.process.declaration;
-        owed = new Map([...owed, [id, emissionsOf(started.step)]]);
-        if (logRules !== undefined) {
-          const added = state.inFlight.slice(started.state.inFlight.length);
-          unsent = [...unsent.filter(({ from }) => from !== id), ...added];
-          if (action.kind === 'restart') receipts = new Map([...receipts, [id, []]]);
-          if (action.kind === 'deliver') {
-            const request = { ...action.message, from: action.from };
-            ({ receipts } = withReceipt({ ...explanation, state }, started.process, request));
-          }
-        }
-        steps.push({ action, before, after: state });
-        continue;
-      }
-      try {
-        state = this.#reference.apply(state, action);
-      } catch (error) {
-        if (error instanceof FaultlineError && error.code === 'FL402') return undefined;
-        throw error;
-      }
-      steps.push({ action, before, after: state });
-    }
-    return {
-      ...explanation,
-      before: explanation.state,
-      state: this.network.pruned(state),
-      owed,
-      unsent,
-      receipts,
-      steps,
-    };
-  }
 }
 
 /** Whether no equal message comes before this one. */
@@ -724,15 +541,6 @@ function declaredAs({ declaration, state }: ReferenceProcess, logged: EventData)
     (stimulus) => stimulus.type === logged.type && jsonData(stimulus) !== stimulus,
   );
   return lossy.find((stimulus) => jsonKey(stimulus) === jsonKey(logged)) ?? logged;
-}
-
-function emissionsOf({ emissions }: LocalStep): readonly EventData[] {
-  return emissions.map(({ event }) => event as EventData);
-}
-
-/** Whether a chart takes a step in an action. */
-function isChartStep({ kind }: Action): boolean {
-  return ['deliver', 'timeout', 'stimulus', 'answer', 'restart'].includes(kind);
 }
 
 /** Whether the steps of a log are checked against a property. */
