@@ -5,14 +5,9 @@ import type { ConnectionUse } from './connection-use.ts';
 import type { FreeRun } from './free-run.ts';
 import { earlyRequests, overdueCheckouts, overdueRequests, unsentParts } from './held-up.ts';
 import { resultText } from './labels.ts';
+import { LeftoverWork } from './leftover-work.ts';
 import type { MockedHttp } from './mocked-http.ts';
-import {
-  endlessLeftover,
-  killedTheWrongTask,
-  SetupError,
-  sharedConnection,
-  type SearchNote,
-} from './notes.ts';
+import { killedTheWrongTask, SetupError, sharedConnection, type SearchNote } from './notes.ts';
 import { actingTask, listCandidates, startLabel } from './choices.ts';
 import type { Decision, Failures, Candidate, ScheduleAction, Situation } from './choices.ts';
 import type { OutsideRequest } from './outsiders.ts';
@@ -93,11 +88,6 @@ const killedSleepsMax = 100;
  * connection that a killed task holds.
  */
 const stuckTestMs = 250;
-/**
- * The most steps and timers to schedule for background work that is still going after all tasks
- * have returned.
- */
-const leftoverMax = { steps: 300, timers: 20 };
 /** How long a server may hold a request that has a timeout of its own, such as BLPOP. */
 const serverTimeoutMs = 10_000;
 
@@ -149,6 +139,7 @@ export class Schedule implements TaskHost {
    */
   readonly #answers: (() => void)[] = [];
   readonly #turns = new Turns();
+  readonly #leftover = new LeftoverWork(slownessMs, (note) => this.note(note));
   #failures: Failures;
   #isPassingTime = false;
   #changed: Task | undefined;
@@ -157,12 +148,6 @@ export class Schedule implements TaskHost {
   #idleCount = 0;
   /** The total time by which timers have fired early. */
   #earlyMs = 0;
-  /** The steps and timers of background work since the last task ended. */
-  #leftover = { steps: 0, timers: new Array<TaskTimer>(), idleMs: 0 };
-  /**
-   * The tasks whose background work exceeded `leftoverMax`. They are killed when the schedule ends.
-   */
-  readonly #endless = new Set<Task>();
   #driving: Promise<void> | undefined;
   #wakeCount = 0;
 
@@ -289,7 +274,7 @@ export class Schedule implements TaskHost {
     const { activity, sockets } = this.#settings;
     await this.#driving;
     activity.endsAt = endsAt;
-    const stopped = [...this.running, ...this.#endless];
+    const stopped = [...this.running, ...this.#leftover.endlessTasks];
     for (const task of stopped) await this.#kill(task).catch(() => undefined);
     this.#stopRunning();
     // Settle repeatedly, because a connection that was busy can only be reset after its reply.
@@ -390,7 +375,7 @@ export class Schedule implements TaskHost {
     // Take back the time that leftover timers skipped without any effect, so that data doesn't
     // expire before the test's assertions.
     this.time.advance(-this.#leftover.idleMs);
-    this.#leftover = { steps: 0, timers: [], idleMs: 0 };
+    this.#leftover.reset();
     const callers = this.format.schedulesLeftovers ? this.#tasks : [];
     for (const call of callers.flatMap(({ calls }) => [...calls])) {
       if (call.state === 'made' && call.call.isEnabled?.() === false) continue;
@@ -413,7 +398,7 @@ export class Schedule implements TaskHost {
     this.#turns.limit();
     const situation = this.#situation();
     const candidates = listCandidates(situation);
-    if (running.length === 0 && !this.#hasLeftover(candidates)) return false;
+    if (running.length === 0 && !this.#leftover.shouldContinue(candidates)) return false;
     const unsent = unsentParts(situation.connections);
     for (const note of unsent) this.note(note);
     if (candidates.length === 0) {
@@ -500,7 +485,7 @@ export class Schedule implements TaskHost {
       tasks: this.#tasks.filter((task) => task.state !== 'killed' && isScheduled(task)),
       connections: sockets.all,
       timers: this.time.pending.filter(
-        (timer) => isScheduled(timer.task) && (!isOver || this.#outlivesTasks(timer)),
+        (timer) => isScheduled(timer.task) && (!isOver || this.#leftover.includesTimer(timer)),
       ),
       now: this.time.now,
       earlyMaxMs: this.format.earlyMaxMs(Math.max(slownessMs, ...failures.pauses), this.#earlyMs),
@@ -511,28 +496,6 @@ export class Schedule implements TaskHost {
       lateCost,
       format: this.format,
     };
-  }
-
-  /**
-   * Whether a timer should still fire after all tasks have ended. A library's long timers don't,
-   * because they only handle expiry and housekeeping.
-   */
-  #outlivesTasks(timer: TaskTimer): boolean {
-    const { owner, node, client, isSignal } = timer;
-    if (isSignal || (node.repeats && this.#leftover.timers.includes(timer))) return false;
-    if (owner === 'user' && client === undefined && node.hasRef) return true;
-    return !node.repeats && node.delayMs < slownessMs && (owner !== 'driver' || node.hasRef);
-  }
-
-  /** Whether to keep scheduling the background work that remains after all tasks have returned. */
-  #hasLeftover([first]: readonly Candidate[]): boolean {
-    if (first === undefined) return false;
-    const { steps, timers } = this.#leftover;
-    if (steps < leftoverMax.steps && timers.length < leftoverMax.timers) return true;
-    const task = actingTask(first.action);
-    this.#endless.add(task);
-    this.note(endlessLeftover(task.name));
-    return false;
   }
 
   /**
@@ -636,10 +599,7 @@ export class Schedule implements TaskHost {
     }
     this.events.push(action);
     this.#turns.take(action, this.#tasks);
-    if (this.running.length > 0) return;
-    this.#leftover.steps += 1;
-    if (action.kind === 'fire') this.#leftover.timers.push(action.timer);
-    else this.#leftover.idleMs = 0;
+    if (this.running.length === 0) this.#leftover.count(action);
   }
 
   #spend(failure: 'kills' | 'lostReplies' | 'redeliveries'): void {
