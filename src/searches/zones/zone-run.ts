@@ -5,18 +5,16 @@
  */
 import type { Pausable } from '../../engine/explore/pausable.ts';
 import { timeReadersAfter } from '../../engine/verdict/timeless-end.ts';
-import { actionType, type Action } from '../../engine/system/action.ts';
 import { livenessTermsOf, type FairProperty } from '../../engine/verdict/property-kinds.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 import type { Model } from '../../protocol/model.ts';
 import { isLiveness, type LivenessProperty, type StatePredicate } from '../../protocol/property.ts';
 import type { View } from '../../protocol/view.ts';
 import { Random } from '../../base/random.ts';
-import { weighKind } from '../walks/weights.ts';
 import { Unsupported } from './cases.ts';
 import { UnboundedGrowth } from './counter-fields.ts';
 import { ZoneGoals, type ZoneGoal } from './goals.ts';
-import { maySpendInCycle } from './liveness/budget-cycles.ts';
+import { CutByBudget, requireNoHiddenLivelock } from './liveness/budget-cycles.ts';
 import { CellGraph } from './liveness/cells.ts';
 import { violatedAmong, productOfCells, suspectComponents } from './liveness/components.ts';
 import { Livelocks } from './liveness/livelock.ts';
@@ -25,7 +23,7 @@ import { MessageSummaries } from './message-summaries.ts';
 import { RealRuns } from './real-run.ts';
 import { Replays } from './replays.ts';
 import { isZoneProperty, type ZoneProperty } from './scope.ts';
-import { ZoneGraph, type ZoneEdge, type ZoneEffect } from './zone-graph.ts';
+import { ZoneGraph, type ZoneEdge } from './zone-graph.ts';
 import { TooManyCopies } from './discrete-states.ts';
 import {
   precisions,
@@ -34,6 +32,7 @@ import {
   type StoredNode,
   type ZoneNode,
 } from './zone-store.ts';
+import { walkZones } from './zone-walk.ts';
 import { withoutBudgets } from '../../protocol/budgets.ts';
 
 /**
@@ -69,18 +68,6 @@ const workOf = {
  * whole system (`effect`), and for each local step.
  */
 const bytesOf = { property: 150, effect: 2000, step: 1000 };
-
-/**
- * At random, each walk through the zones gives each type of action a weight from this range. The
- * higher the weight, the more often the walk picks that type.
- */
-const kindWeights = { from: 1, to: 8 };
-
-/**
- * A random walk picks a fault this many times less often than another action, so that the protocol
- * gets far between faults.
- */
-const faultRarity = 40;
 
 /**
  * The search looks for livelocks before it has explored all zones: first after `work` units of
@@ -376,37 +363,13 @@ export class ZoneRun {
    * Yields the nodes of a random walk through exact zones. The walk ends early if the search has to
    * start again.
    */
-  *#walk(stepsMax: number): Generator<ZoneNode, void> {
-    const random = this.#random;
-    // Each walk gives the kinds of steps different weights, so that it can build up a long series
-    // of similar steps.
-    const weights = new Map<string, number>();
-    const weightOf = ({ effect: { action, role } }: ZoneEdge) =>
-      weights.getOrInsertComputed(
-        typeof action === 'number' ? '' : actionType(action),
-        () => weighKind(kindWeights, random.fraction()) / (role === 'fault' ? faultRarity : 1),
-      );
-    let node: ZoneNode = this.store.root;
-    for (let count = 0; count < stepsMax; count += 1) {
-      let next = node;
-      let best = Infinity;
-      const { edges, errors } = this.graph.expand(node.discrete, node.zone);
-      if (this.#isStale) return;
-      for (const { error } of errors) this.#meetOnRun(error!);
-      const offers = edges.flatMap((edge, via) =>
-        this.graph.zonesAfter(edge).map((zone) => ({ edge, via, zone })),
-      );
-      for (const { edge, via, zone } of offers) {
-        const draw = -Math.log(random.fraction()) / weightOf(edge);
-        if (draw < best) {
-          next = { discrete: edge.target, zone, parent: node, via, merged: [] };
-          best = draw;
-        }
-      }
-      if (this.#isStale) return;
-      node = next;
-      yield node;
-    }
+  #walk(stepsMax: number): Generator<ZoneNode, void> {
+    return walkZones(this.graph, this.store.root, {
+      stepsMax,
+      random: this.#random,
+      isStale: () => this.#isStale,
+      onError: (error) => this.#meetOnRun(error),
+    });
   }
 
   /**
@@ -541,17 +504,10 @@ export class ZoneRun {
     if (lost.length > 0) return false;
     const components = yield* suspectComponents(cells, vertices);
     this.goals.requireSummariesUnseen();
-    const isDemanded = (one: ZoneEffect) =>
-      (one.action as Action).kind === 'timeout' || cells.classesOf(one).length > 0;
-    // No cycle violates the property, but a budget has cut off a step that fairness demands. So the
-    // property may only seem to hold because no fair run stays within the budgets. Leave it to a
-    // search in ticks.
-    if (components.length === 0 && beyond.some(isDemanded))
-      throw new CutByBudget('a budget ends runs that fairness would continue');
-    const mayHideCycle = components.length === 0 && beyond.length > 0;
-    if (mayHideCycle && (yield* maySpendInCycle(this.graph, vertices, terms.violations)))
-      throw new CutByBudget('a step that spends a budget may be part of a livelock');
-    if (components.length === 0) return !cells.hasGap;
+    if (components.length === 0) {
+      yield* requireNoHiddenLivelock(cells, vertices, terms.violations, beyond);
+      return !cells.hasGap;
+    }
     this.hinted.add(name);
     const livelocks = new Livelocks(cells, this.runs, vertices, components);
     let best: Trace | undefined;
@@ -733,9 +689,3 @@ function predicatesIn(property: LivenessProperty): readonly StatePredicate<View>
 function workOfGraph({ effects, edgeCount }: ZoneGraph): number {
   return effects.length * workOf.effect + edgeCount * workOf.edge;
 }
-
-/**
- * Says that a liveness property stays undecided only because budgets have cut off runs. Zones could
- * represent all the code that ran within the budgets.
- */
-class CutByBudget extends Unsupported {}

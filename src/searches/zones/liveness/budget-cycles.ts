@@ -8,15 +8,46 @@ import { acceptingCycles } from '../../../engine/explore/liveness/fair-component
 import { strongComponents } from '../../../engine/explore/liveness/strong-components.ts';
 import { finish, type Pausable } from '../../../engine/explore/pausable.ts';
 import { workSpentIn } from '../../../engine/reference/reference-budgets.ts';
+import type { Action } from '../../../engine/system/action.ts';
+import { Unsupported } from '../cases.ts';
 import type { DiscreteState } from '../discrete-states.ts';
-import type { ZoneGraph } from '../zone-graph.ts';
+import type { ZoneEffect, ZoneGraph } from '../zone-graph.ts';
+import type { CellGraph } from './cells.ts';
 import type { Vertex } from './components.ts';
+
+/**
+ * Says that a liveness property stays undecided only because budgets have cut off runs. Zones could
+ * represent all the code that ran within the budgets.
+ */
+export class CutByBudget extends Unsupported {}
+
+/**
+ * Makes sure that the budgets hide no livelock, when no cycle of cells violates a property.
+ *
+ * @param beyond - The steps that exceed a budget.
+ * @throws CutByBudget if the budgets may hide one.
+ */
+export function* requireNoHiddenLivelock(
+  cells: CellGraph,
+  vertices: readonly Vertex[],
+  violations: Buchi,
+  beyond: readonly ZoneEffect[],
+): Pausable<void> {
+  const isDemanded = (one: ZoneEffect) =>
+    (one.action as Action).kind === 'timeout' || cells.classesOf(one).length > 0;
+  // If a budget has cut off a step that fairness demands, the property may only seem to hold because
+  // no fair run stays within the budgets. Leave it to a search in ticks.
+  if (beyond.some(isDemanded))
+    throw new CutByBudget('a budget ends runs that fairness would continue');
+  if (beyond.length > 0 && (yield* maySpendInCycle(cells.zones.graph, vertices, violations)))
+    throw new CutByBudget('a step that spends a budget may be part of a livelock');
+}
 
 /**
  * Whether a step that spends a budget may lie on a cycle that violates a property. It only compares
  * processes and messages, without their times and counters, so it never misses such a cycle.
  */
-export function* maySpendInCycle(
+function* maySpendInCycle(
   graph: ZoneGraph,
   vertices: readonly Vertex[],
   violations: Buchi,
