@@ -11,6 +11,7 @@ import { ordersPage } from './orders-page.ts';
 import { picturePages } from './picture-pages.ts';
 import { protocolPage, specsIndex } from './protocol-page.ts';
 import { shortResultsTable } from './results-table.ts';
+import { schedulePage } from './schedule-page.ts';
 import { searchModesPage } from './search-modes-page.ts';
 import { withShownOutput } from './shown-output.ts';
 import { specPages } from './spec-pages.ts';
@@ -50,6 +51,7 @@ export const generatedPages: readonly GeneratedPage[] = [
   commandPage,
   ...typePages,
   searchModesPage,
+  schedulePage,
   layerPage,
   lessonPage,
   protocolPage,

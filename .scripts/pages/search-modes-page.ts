@@ -25,7 +25,7 @@ function table(): string {
 }
 
 /** A table in Markdown. */
-function tableOfRows(head: readonly string[], rows: readonly (readonly string[])[]): string {
+export function tableOfRows(head: readonly string[], rows: readonly (readonly string[])[]): string {
   return [head, head.map(() => '---'), ...rows].map((row) => `| ${row.join(' | ')} |`).join('\n');
 }
 

@@ -16,7 +16,6 @@ import { checkWithoutZones } from '../support/without-zones.ts';
 import type { AsyncCheckOptions } from '../../src/searches/options.ts';
 import { verdictOrOffer } from '../support/established.ts';
 
-const command = { search: 'auto', agesFirst: true } as const;
 
 /** A test that is false for its first calls, and then stays true. */
 function after(calls: number): () => boolean {
@@ -30,7 +29,6 @@ function signalOf(isAborted: () => boolean) {
 /** Each way to cut a check short. With a higher number, the check gets further. */
 const limits: Record<string, (far: number) => AsyncCheckOptions> = {
   interruption: (far) => ({ signal: signalOf(after(far)) }),
-  timeout: (far) => ({ signal: signalOf(after(far)), timeUsed: () => 0.9 }),
   time: (far) => ({ isOutOfTime: after(far) }),
   heap: (far) => ({ isShortOfMemory: after(far) }),
   states: (far) => ({ statesMax: 10 * far }),
@@ -47,7 +45,7 @@ async function expectNoPass(
   for (const name of names) {
     for (const far of fars) {
       const result = await check(protocol, { ...options, ...limits[name]!(far) });
-      const isInterrupted = name === 'interruption' || name === 'timeout';
+      const isInterrupted = name === 'interruption';
       const ofVerdict = result.verdict === 'violated' ? 1 : 3;
       // The violation may be found before the interruption.
       const expected = isInterrupted ? [130, ...(ofVerdict === 1 ? [1] : [])] : [ofVerdict];
@@ -61,18 +59,13 @@ async function expectNoPass(
 describe('No limit turns a violation into a pass', () => {
   for (const [needs, protocol] of Object.entries(lateBugs)) {
     it(`if it needs ${needs}`, async () => {
-      expect((await check(protocol, command)).verdict).toBe('violated');
-      await expectNoPass(protocol, command, [2, 8, 32]);
-    });
-
-    it(`if it needs ${needs}, in the library`, async () => {
       expect((await check(protocol)).verdict).toBe('violated');
       await expectNoPass(protocol, {}, [1, 2, 4, 8, 16, 32, 64, 128]);
     });
   }
 
   it.each(bugs)('in $title', ({ protocol, options }) =>
-    expectNoPass(protocol, { ...options, ...command }, [2, 20]),
+    expectNoPass(protocol, { ...options }, [2, 20]),
   );
 
   // The mutations take the limits in turn, so each limit meets about sixty of them.
@@ -83,7 +76,7 @@ describe('No limit turns a violation into a pass', () => {
     )
     .map((one, index) => ({ ...one, limit: names[index % names.length]! }));
   it.each(mutations)('in $protocol.id, $mutation, by $limit', ({ protocol, mutation, limit }) =>
-    expectNoPass(protocol, { mutation, ...command }, [2], [limit]),
+    expectNoPass(protocol, { mutation }, [2], [limit]),
   );
 });
 
@@ -155,7 +148,7 @@ describe('A default horizon', () => {
   });
 
   it.each([12, 20])('is not needed for %i retries', async (tries) => {
-    const { verdict, aging } = await check(lateRetry(tries, 110), command);
+    const { verdict, aging } = await check(lateRetry(tries, 110));
     expect([verdict, aging?.why]).toEqual(['violated', undefined]);
   });
 });

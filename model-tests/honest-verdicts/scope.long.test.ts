@@ -40,7 +40,6 @@ const {
   reachable,
   refines,
 } = propertiesFor();
-const command = { search: 'auto', agesFirst: true } as const;
 const time = { timeouts: 'timed', tick: 1000, delayMax: 0 } as const;
 const chart = (config: object) => createMachine(config as never);
 const isIn = (state: string) => (view: View) => view.process('a').matches(state);
@@ -59,7 +58,7 @@ function single(config: object, more: object, stimuli: readonly string[] = ['go'
 }
 
 function summaryOf(protocol: Protocol, options: CheckOptions = {}): string {
-  const result = explainCheck(checkSync(protocol, { ...command, ...options }), { traces: 'worst' });
+  const result = explainCheck(checkSync(protocol, { ...options }), { traces: 'worst' });
   return checkSummary(result, { columns: 400, unicode: true, palette: plainPalette, seconds: 1 });
 }
 
@@ -170,7 +169,7 @@ describe('A bug that whole ticks miss is found', () => {
       ),
     ],
   ])('%s', (_, protocol, options = {}) => {
-    expect(checkSync(protocol, { ...command, ...options }).verdict).toBe('violated');
+    expect(checkSync(protocol, { ...options }).verdict).toBe('violated');
   });
 
   it('by the library and a test, too', async () => {
@@ -187,10 +186,7 @@ describe('A bug that whole ticks miss is found', () => {
     };
     const constraint = (view: View) => !isIn('out')(view);
     const inTicks = checkWithoutZones(timedStates({ a }, { properties: { safe }, constraint }));
-    const withZones = checkSync(timedStates({ a }, { properties: { safe }, constraint }), {
-      ...command,
-      isBrief: true,
-    } as CheckOptions);
+    const withZones = checkSync(timedStates({ a }, { properties: { safe }, constraint }));
     expect([inTicks, withZones].map(verdictOrOffer)).toEqual(['offered', 'offered']);
   });
 });
@@ -217,7 +213,7 @@ describe('A timed model that reads no clock', () => {
     });
     const properties = { twice: alwaysReachable('two beats in a row', isIn('done')) };
     const protocol = single({}, { roles, properties, time: { ...time, tick } });
-    expect(checkSync(protocol, command).verdict).toBe('violated');
+    expect(checkSync(protocol).verdict).toBe('violated');
   });
 });
 
@@ -239,7 +235,7 @@ describe('An error in a chart is found', () => {
   it.each([{}, { goal: reachable('it starts', isIn('first')) }])(
     'far beyond a bound, with the properties %o',
     (properties) => {
-      expect(() => checkSync(single(config, { properties, time: undefined }), command)).toThrow(
+      expect(() => checkSync(single(config, { properties, time: undefined }))).toThrow(
         '[FL203]',
       );
     },
@@ -247,7 +243,7 @@ describe('An error in a chart is found', () => {
 
   it.each([1500, 41_000])('at an age of %i ms, without zones', (ageMs) => {
     const failing = finishingAt((ms) => ms / 500 === ageMs / 500 && failAt(1500) > 0);
-    expect(() => checkWithoutZones(failing, command)).toThrow('[FL203]');
+    expect(() => checkWithoutZones(failing)).toThrow('[FL203]');
   });
 
   it.each([
@@ -258,7 +254,7 @@ describe('An error in a chart is found', () => {
     const failing = finishingAt((ms) => ms / 500 === ageMs / 500 && failAt(1500) > 0, {
       properties,
     });
-    expect(() => checkSync(failing, command)).toThrow('[FL203]');
+    expect(() => checkSync(failing)).toThrow('[FL203]');
   });
 
   it.each<[string, (items: readonly string[]) => boolean]>([
@@ -280,7 +276,7 @@ describe('An error in a chart is found', () => {
 
   it('at an age that only the older grids reach', () => {
     const failing = finishingAt((ms) => ms / 1000 === 225 && failAt(1500) > 0);
-    expect(() => checkSync(failing, command)).toThrow('[FL203]');
+    expect(() => checkSync(failing)).toThrow('[FL203]');
   });
 });
 
@@ -292,7 +288,7 @@ describe('A threshold that no run reaches keeps a bound from passing', () => {
 
   it.each([{}, { constraint: () => true }])('with %o', (more) => {
     expect(
-      checkSync(single(config, { ...more, time: undefined }), command).properties,
+      checkSync(single(config, { ...more, time: undefined })).properties,
     ).toMatchObject([{ verdict: 'unknown', why: expect.stringContaining('5000000') }]);
   });
 });
@@ -324,14 +320,14 @@ describe('What exists only in whole ticks is no violation', () => {
     ['an unreached goal without zones', finishingAt(within(byRatio), goal), 'holds'],
     ['no property', finishingAt(isNarrow, { properties: {} }), 'holds'],
   ])('%s', (_, protocol, verdict) => {
-    expect(verdictOrOffer(checkSync(protocol, command))).toBe(verdict);
+    expect(verdictOrOffer(checkSync(protocol))).toBe(verdict);
     expect(verdictOrOffer(checkSync(protocol))).toBe(verdict);
   });
 
   it('nor is that cycle one within the offered bound', () => {
     const protocol = renewing((ms) => ms / 3000 > 0.8 && ms / 3000 < 0.9);
-    const bounds = acceptedBounds(checkSync(protocol, command));
-    expect(checkSync(protocol, { ...command, ...bounds }).verdict).toBe('holds in bounds');
+    const bounds = acceptedBounds(checkSync(protocol));
+    expect(checkSync(protocol, { ...bounds }).verdict).toBe('holds in bounds');
   });
 
   it.each<[string, Protocol]>([
@@ -344,7 +340,7 @@ describe('What exists only in whole ticks is no violation', () => {
       }),
     ],
   ])('and %s on every grid that there was time for is unknown', (_, protocol) => {
-    expect(checkWithoutZones(protocol, command)).toMatchObject({
+    expect(checkWithoutZones(protocol)).toMatchObject({
       verdict: 'unknown',
       properties: [{ unconfirmed: expect.anything() }],
     });
@@ -362,22 +358,20 @@ describe('What exists only in whole ticks is no violation', () => {
       finishingAt(() => new Date().getUTCMinutes() === 37, { properties: { ends } }),
     ],
   ])('nor is a %s that ends long after the default horizon', (_, protocol) => {
-    for (const options of [command, {}])
-      expect(checkSync(protocol, options).properties).toMatchObject([
+    expect(checkSync(protocol).properties).toMatchObject([
         { verdict: 'unknown', unconfirmed: { trace: expect.anything() } },
       ]);
   });
 
   it('nor is a goal in a window of 60 ms', () => {
     const protocol = finishingAt((ms) => ms / 60_000 > 0.999 && ms / 60_000 < 1, goal);
-    expect(verdictOrOffer(checkSync(protocol, command))).toBe('unknown');
+    expect(verdictOrOffer(checkSync(protocol))).toBe('unknown');
   });
 
   it('but a goal that zones rule out is violated', () => {
     expect(
       checkSync(
         finishingAt((ms) => ms < 0, goal),
-        command,
       ).verdict,
     ).toBe('violated');
   });
@@ -409,7 +403,7 @@ describe('Samples of ages', () => {
       finishingAt(isLate, { properties: { back: alwaysReachable('back', isIn('first')) } }),
     ],
   ])('never dismiss %s that an exact grid has found', (_, protocol) => {
-    expect(checkSync(protocol, command).verdict).toBe('violated');
+    expect(checkSync(protocol).verdict).toBe('violated');
     expect(checkSync(protocol).verdict).toBe('violated');
   });
 
@@ -418,7 +412,7 @@ describe('Samples of ages', () => {
     ['a cycle behind a root', pollingUntil((ms) => Math.sqrt(ms / 1000) === 23, { finishes })],
     ['a trap', pollingUntil(isLate, { mayFinish })],
   ])('confirm nothing about %s that a later age ends, and the result shows it', (_, protocol) => {
-    const result = checkSync(protocol, command);
+    const result = checkSync(protocol);
     expect(verdictOrOffer(result)).toBe('unknown');
     const [json] = checkJson(result, { spec: '', seconds: 0 }).properties;
     expect(json).toMatchObject({ trace: null, unconfirmed: { trace: expect.any(Object) } });
@@ -428,9 +422,9 @@ describe('Samples of ages', () => {
   it('leave a known weakness without effect on the verdict', () => {
     const protocol = pollingUntil(isLate, { finishes, safe: invariant('true', () => true) });
     const expectationsFor = () => ({ finishes: 'violated' as const });
-    const result = checkSync({ ...protocol, expectationsFor }, command);
+    const result = checkSync({ ...protocol, expectationsFor });
     expect(verdictOrOffer(result)).toBe('offered');
-    const accepted = { ...command, ...acceptedBounds(result) };
+    const accepted = { ...acceptedBounds(result) };
     expect(checkSync({ ...protocol, expectationsFor }, accepted).verdict).toBe('holds in bounds');
   });
 
@@ -440,7 +434,6 @@ describe('Samples of ages', () => {
       expect(
         checkSync(
           pollingUntil((ms) => ms < 0, one),
-          command,
         ).verdict,
       ).toBe('violated');
     },
@@ -454,18 +447,17 @@ describe('Samples of ages', () => {
       { a: { first, spinning, done: {} } },
       { properties: { finishes } },
     );
-    expect(checkWithoutZones(protocol, command).verdict).toBe('violated');
+    expect(checkWithoutZones(protocol).verdict).toBe('violated');
   });
 });
 
 describe('A result', () => {
   const never = (ms: number) => ms < 0;
   const unfollowed = finishingAt((ms) => never(ms / 3000));
-  const brief = { isBrief: true } as CheckOptions;
 
   it('has the worst verdict of its properties, and the scope of each', () => {
     const json = (protocol: Protocol) =>
-      checkJson(checkSync(protocol, brief), { spec: '', seconds: 0 });
+      checkJson(checkSync(protocol), { spec: '', seconds: 0 });
     expect(json(finishingAt(never))).toMatchObject({
       verdict: 'holds',
       aging: { verdict: 'holds' },
@@ -480,7 +472,7 @@ describe('A result', () => {
   });
 
   it('gives its scope, the reason and a next step, and names no search', () => {
-    const lines = summaryOf(unfollowed, brief).split('\n');
+    const lines = summaryOf(unfollowed).split('\n');
     expect(lines.slice(-5)).toEqual([
       expect.stringMatching(
         /^Unknown: .* at every second of the first \d+ minutes.* no proof, because `ms \/ 3(000|e3)` in scope.*\. For a proof, /,
@@ -501,7 +493,7 @@ describe('A result', () => {
       properties: { safe },
       constraint: () => true,
     });
-    expect(summaryOf(idle, brief)).not.toContain('constraint');
+    expect(summaryOf(idle)).not.toContain('constraint');
   });
 
   it('keeps a proof for each number of faults', async () => {
@@ -524,7 +516,7 @@ describe('A result', () => {
     ]);
     const states = { ...Object.fromEntries(ring), done: {} };
     const protocol = single({ initial: 's0', states }, {}, []);
-    expect(checkSync(protocol, { ...command, ...limit })).toMatchObject({
+    expect(checkSync(protocol, { ...limit })).toMatchObject({
       verdict: 'unknown',
       ending: Object.keys(limit)[0],
     });
@@ -625,7 +617,6 @@ describe('The library refuses a saved clock', () => {
     expect(
       checkSync(
         expiring(() => Math.sign(fixed.now())),
-        { isBrief: true } as CheckOptions,
       ).verdict,
     ).toMatch(/^holds/);
   });

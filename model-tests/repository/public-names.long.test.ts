@@ -42,7 +42,7 @@ describe('The public names', () => {
 it('An error about an unknown option suggests only public ones', async () => {
   const checked = check(everySpec[0]!, { statesMx: 1 } as object);
   await expect(checked).rejects.toThrow(/FL108[^]*statesMax/);
-  await expect(checked).rejects.not.toThrow(/agesFirst|isBrief/);
+  await expect(checked).rejects.not.toThrow(/mutant|isTimeUp/);
 });
 
 /** A line for each name of each entry point, such as `faultline type Trace`. */

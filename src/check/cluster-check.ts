@@ -5,8 +5,7 @@ import type { Protocol } from '../protocol/protocol.ts';
 import { finishedSearch } from '../searches/sliced-search.ts';
 import { undismissedViolationsIn } from './ledger.ts';
 import { ledgerOf } from './outcome-entries.ts';
-import { allPolicies } from './schedule/all-policies.ts';
-import { plainPolicy } from './schedule/policies/plain.ts';
+import { allStarts } from './schedule/all-starts.ts';
 import { runSchedule } from './schedule/schedule.ts';
 import { withPauses } from './given-options.ts';
 import { runCheck } from './plan.ts';
@@ -53,8 +52,8 @@ export async function searchTogether(model: Model, options: ClusterOptions): Pro
     model,
     { ...options, onProgress: undefined, pause: undefined },
     {
-      policies: () => allPolicies,
-      first: { ...plainPolicy, runsAlone: true, start: () => finishedSearch(outcome) },
+      starts: allStarts,
+      named: { name: 'plain', start: () => finishedSearch(outcome) },
       horizon,
     },
   );

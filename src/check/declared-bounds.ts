@@ -28,7 +28,7 @@ export function withDeclaredBounds(model: Model, given: AsyncCheckOptions): Asyn
   requireWhole('sampledAfterMs', sampledAfterMs, 0);
   const options = { ...given, depthMax, copiesMax, sampledAfterMs };
   const eventsMax = eventsMaxOf(model, options);
-  return eventsMax === undefined ? options : { ...options, eventsMax, agesFirst: true };
+  return eventsMax === undefined ? options : { ...options, eventsMax };
 }
 
 function requireWhole(name: string, value: number | undefined, min: number): void {

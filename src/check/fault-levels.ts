@@ -7,7 +7,7 @@ import { declaredOf, type Model } from '../protocol/model.ts';
 import type { Protocol } from '../protocol/protocol.ts';
 import type { PropertyResult, Verdict } from '../engine/verdict/verdict.ts';
 import { auditOutcome } from './audit-outcome.ts';
-import { modelToCheck } from './check-run.ts';
+import { modelToCheck } from './model-to-check.ts';
 import { searchAsChosen } from './check.ts';
 import { conclude } from './conclude.ts';
 import { doubtsAbout } from './doubts.ts';
@@ -93,15 +93,12 @@ export async function searchByLevels(
   options: FaultLevelOptions,
 ): Promise<CheckOutcome> {
   const { faultsMax, onLevel, ...asked } = options;
-  // The automatic choice of searches is turned off, so that each level reports the counts of the
-  // plain search.
-  const search = asked.search === 'auto' ? undefined : asked.search;
   const faultsPossible = possibleIn(model);
   const earlier: FaultLevel[] = [];
   for (;;) {
     const faults = earlier.length;
     onLevel?.(faults);
-    const bounded = { ...asked, search, faults: { ...asked.faults, total: faults } };
+    const bounded = { ...asked, faults: { ...asked.faults, total: faults } };
     const found = await searchAsChosen(modelToCheck(model.protocol, bounded), bounded);
     const outcome = { ...found, faultLevels: { earlier, faultsPossible } };
     const isComplete = found.isExplored && found.ending === 'complete';

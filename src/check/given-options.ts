@@ -91,13 +91,11 @@ export function withPauses<Options extends Omit<SliceOptions<never>, 'onProgress
   return { ...options, ...(options.signal && { isPauseDue: isAnyDue, reportsWholeSlices }), pause };
 }
 
-function timeLimit(maxMs: number, { isPauseDue, timeUsed }: AsyncCheckOptions): AsyncCheckOptions {
+function timeLimit(maxMs: number, { isPauseDue }: AsyncCheckOptions): AsyncCheckOptions {
   const startedMs = nowMs();
-  const used = () => (nowMs() - startedMs) / maxMs;
-  const isTimeUp = () => !(used() < 1);
+  const isTimeUp = () => nowMs() - startedMs >= maxMs;
   return {
     isTimeUp,
-    timeUsed: () => Math.max(used(), timeUsed?.() ?? 0),
     isPauseDue: () => isTimeUp() || isPauseDue?.() === true,
   };
 }

@@ -12,7 +12,7 @@ import { plainPalette } from '../report/text-layout.ts';
 import { checkSummary } from '../report/text/check-summary.ts';
 import { wordCheck } from '../report/text/check-text.ts';
 import { summaryOf } from '../report/worded.fixture.ts';
-import { only } from './schedule/some-policies.fixture.ts';
+import { only } from './schedule/some-searches.fixture.ts';
 import { runSchedule } from './schedule/schedule.ts';
 import { check, checkSync, searchAtOnce } from './check.ts';
 import { checkFaultLevels } from './fault-levels.ts';

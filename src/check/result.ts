@@ -43,7 +43,7 @@ export interface CheckResult extends Omit<SearchResult, 'isBounded'> {
    */
   readonly largest?: readonly ValueCount[];
   /**
-   * With `search: 'auto'`, what each search has done, unless the plain one ended in its first turn.
+   * What each search has done, unless the plain one ran alone.
    * The counts of the result are those of the search that came furthest.
    */
   readonly searches?: readonly SearchReport[];

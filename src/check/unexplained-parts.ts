@@ -7,7 +7,9 @@ import { FaultlineError } from '../base/errors.ts';
 import { partKey, type CoverageItem } from '../searches/coverage-log.ts';
 import { neighborsOf } from '../protocol/model-variants.ts';
 import type { Model } from '../protocol/model.ts';
-import { CheckRun } from './check-run.ts';
+import { PlainRun } from '../searches/plain/plain-run.ts';
+import { withBudgets } from '../engine/system/sources.ts';
+import { withAids } from './aids.ts';
 import { withDefaultHorizon } from '../engine/system/time/horizon.ts';
 
 /**
@@ -73,11 +75,11 @@ export function withoutTurnedOff(
 }
 
 function search(model: Model) {
-  let run: CheckRun | undefined;
+  let run: PlainRun | undefined;
   try {
     return withDefaultHorizon({ ...model, properties: {} }, (tried) => {
-      run = new CheckRun(tried);
-      const isShort = ({ search, system }: CheckRun) =>
+      run = new PlainRun(withBudgets(tried), withAids({}));
+      const isShort = ({ search, system }: PlainRun) =>
         search.store.count < statesMax && system.localSteps < localStepsMax;
       while (run.search.ending === undefined && isShort(run)) run.advance(statesPerAdvance);
       // Stop the search here instead of giving it a `statesMax`. A search that reaches `statesMax`

@@ -5,7 +5,7 @@ import type { Protocol } from '../protocol/protocol.ts';
 import { showsWitness } from '../protocol/property-scopes.ts';
 import { formatCheck } from '../report/formats/check-json.ts';
 import { runSchedule } from '../check/schedule/schedule.ts';
-import { allPolicies } from '../check/schedule/all-policies.ts';
+import { allStarts } from '../check/schedule/all-starts.ts';
 import { explainCheck } from '../check/explain.ts';
 import { heapTest } from '../check/memory.ts';
 import { runCheck } from '../check/plan.ts';
@@ -170,7 +170,7 @@ function checkWhole(protocol: Protocol, question: Question, options: StudyOption
   return checkForPage(modelOf(asked, choices), statesMax, question, options);
 }
 
-/** The work budget that the interleaved searches of one check share: about ten seconds. */
+/** The work that the interleaved searches of one check share: about ten seconds. */
 const workMax = 10_000_000;
 
 /**
@@ -196,7 +196,6 @@ async function checkForPage(
     isShortOfMemory,
     bytesMax,
     keepGoing,
-    agesFirst: true,
     onProgress: ({ distinct }) => onProgress?.(question, distinct),
   };
   const variables = keepGoing ? options.variables : undefined;
@@ -206,7 +205,7 @@ async function checkForPage(
       const outcome = await runSchedule(
         searched,
         { ...limits, ...own },
-        { policies: () => allPolicies, workMax: work },
+        { starts: allStarts, workMax: work },
       );
       runs.push(outcome.run);
       return outcome;
@@ -220,7 +219,7 @@ async function checkForPage(
   // Skip the other searches if the result is recorded, because they could at best confirm it.
   if (options.search !== 'auto' && isRecorded(plain, question, options)) return { plain, run };
   const further = await (options.search === 'auto'
-    ? checkWith({ search: 'auto' }, workMax)
+    ? checkWith({}, workMax)
     : checkWith({ statesMax }, undefined));
   const isCut = further.ending === 'statesMax' || further.ending === 'bytesMax';
   const isFirstBug = further.verdict === 'violated' && plain.verdict !== 'violated';

@@ -1,4 +1,4 @@
-import { modelToCheck } from '../check/check-run.ts';
+import { modelToCheck } from '../check/model-to-check.ts';
 import type { ExplainedCheck } from '../check/explain.ts';
 import { runPlan } from '../check/plan.ts';
 import { hasLongerRuns, isCutShort } from '../searches/outcome.ts';
@@ -219,8 +219,7 @@ function withUntried(headline: Headline, whole: Searched, isAlone: boolean): Hea
 }
 
 /**
- * Checks a model with several interleaved searches, limited by a work budget instead of a number of
- * states.
+ * Checks a model with several interleaved searches, limited by work instead of a number of states.
  */
 async function checkFurther(
   protocol: Protocol,
@@ -228,7 +227,7 @@ async function checkFurther(
   isLimited: boolean,
   onProgress: SliceOptions<CheckProgress>['onProgress'],
 ): Promise<{ readonly checked: CheckedModel; readonly texts: readonly string[] }> {
-  const asked = { ...choicesOf(protocol, settings), search: 'auto', onProgress } as const;
+  const asked = { ...choicesOf(protocol, settings), onProgress };
   const result = await checkWith(protocol, asked, isLimited ? workMax : undefined);
   const options = { ...plain, statesMax: undefined };
   const texts = [...decidedTexts(result), ...turnWarnings(result)];
@@ -325,11 +324,10 @@ async function checkWith(
   asked: AsyncCheckOptions,
   work = asked.statesMax && (asked.statesMax > statesAfterViolation ? workMax : quickWorkMax),
 ): Promise<ExplainedCheck> {
-  const options = { ...asked, bytesMax, agesFirst: true };
+  const options = { ...asked, bytesMax };
   // The other searches are loaded on demand, because few models need more than the plain search.
-  const policies = async () =>
-    (await import('../check/schedule/portable-policies.ts')).portablePolicies;
-  const search: Search = (model) => runSchedule(model, options, { policies, workMax: work });
+  const starts = async () => (await import('../check/schedule/portable-starts.ts')).portableStarts;
+  const search: Search = (model) => runSchedule(model, options, { starts, workMax: work });
   const shown = { traces: 'files', coverage: 'unexercised' } as const;
   try {
     return (await runPlan(modelToCheck(protocol, options), options, { search }, shown)).explained;

@@ -1,6 +1,6 @@
 /**
  * What a running search can find out about a model, apart from its verdicts. The schedule keeps
- * these facts in the ledger, and chooses the searches by them. So one search can profit from
+ * these facts, and chooses the searches by them. So one search can profit from
  * another without importing it.
  */
 import type { RunBound } from '../engine/verdict/run-bound.ts';
@@ -18,12 +18,6 @@ type SizeFact =
       readonly kind: 'levels';
       /** For each depth of a breadth-first search, the number of states at all smaller depths. */
       readonly statesBefore: readonly number[];
-      /**
-       * A lower bound on the bytes per stored state, to predict whether all states fit into memory.
-       * 0 if the search drops obsolete messages: it may then store fewer states than the model has,
-       * so there is no prediction.
-       */
-      readonly stateBytes: number;
     }
   /** The model is proved to have at least `count` reachable states. */
   | { readonly kind: 'states at least'; readonly count: number };
@@ -57,11 +51,6 @@ type GrowthFact =
        * livelock.
        */
       readonly count: number;
-      /**
-       * Whether every property of the model looks like a livelock in random runs, so that none can
-       * pass.
-       */
-      readonly areAllLivelocks: boolean;
     };
 
 /** How the numbers and the lengths of lists develop in long random runs. */
@@ -82,11 +71,6 @@ interface Trend {
    * liveness goal.
    */
   readonly isFlat: boolean;
-  /**
-   * Whether random runs are still raising a value that seems to keep growing, to see if it has a
-   * maximum.
-   */
-  readonly seeksCeiling: boolean;
   /** Whether the random runs have had all the work that was planned for them. */
   readonly isFinal: boolean;
 }
@@ -110,13 +94,6 @@ export interface CompletedBound {
    * The transitions that the runs within the bound take, by their names in `Reached.transitions`.
    */
   readonly reached: ReadonlySet<string>;
-  /**
-   * The number of states within this bound, divided by the number within the previous completed
-   * bound.
-   */
-  readonly factor: number;
-  /** The work that it took to complete this bound, as `ownWorkOf` counts it. */
-  readonly work: number;
 }
 
 /** The highest budgets that the check has chosen, and within which it has covered all runs. */
@@ -126,15 +103,6 @@ export interface CompletedBudgets {
   readonly max: number;
   /** Whether no property is undecided within the budgets, so that the check can offer them. */
   readonly coversAll: boolean;
-  /**
-   * The transitions that the runs within the budgets take, by their names in `Reached.transitions`.
-   */
-  readonly reached: () => ReadonlySet<string>;
-  /**
-   * An estimate of the work that all checks with budgets will have done once the next higher budget
-   * is checked, too.
-   */
-  readonly nextWork: number;
 }
 
 type ZoneFact =
@@ -152,14 +120,9 @@ type ZoneFact =
   /** The zones of the model exceed one of the caller's limits. */
   | { readonly kind: 'too many zones'; readonly limit: EarlyEnding };
 
-/** The constants with which the code of the charts compares its times and counters. */
+/** The constants with which the code of the charts compares its times. */
 interface Comparisons {
   readonly kind: 'comparisons';
-  readonly hasCounters: boolean;
-  /**
-   * The highest constant with which the code compares a counter. Infinity if no counter was found.
-   */
-  readonly counterMax: number;
   /** The durations with which the code compares times, such as the length of a lease. */
   readonly durationsMs: ReadonlySet<number>;
 }

@@ -44,8 +44,8 @@ it('says which mode has no effect, and why', () => {
 
 it('lets searches take turns only if no option names a search or limits the depth', () => {
   expect(takesTurns(['auto'], protocol)).toBe(true);
-  expect(takesTurns([], protocol)).toBe(false);
-  const others = all.filter((mode) => mode !== 'auto' && mode !== 'plain');
+  expect(takesTurns([], protocol)).toBe(true);
+  const others = all.filter((mode) => mode !== 'auto');
   expect(others.filter((mode) => takesTurns(['auto', mode], protocol))).toEqual([
     'workers',
     'statesMax',

@@ -225,6 +225,7 @@ export function eventsMaxOf(
 export function modesIn(options: AsyncCheckOptions): readonly SearchMode[] {
   const isAsked: Partial<Record<SearchMode, boolean>> = {
     auto: options.search === 'auto',
+    plain: options.search === 'breadth-first',
     symbolic: options.symbolic === true,
     symmetry: options.symmetry === true,
     lowMemory: options.search === 'depth-first',
@@ -289,6 +290,12 @@ export function takesTurns(
   modes: readonly SearchMode[],
   { machine }: Pick<Protocol, 'machine'>,
 ): boolean {
-  const isIgnored = ignoredModes(modes).some(({ mode }) => mode === 'auto');
-  return modes.includes('auto') && !isIgnored && machine === undefined;
+  const isAlone = modes.some((mode) => mode === 'plain' || searchModes[mode].ignores.includes('auto'));
+  return !isAlone && machine === undefined;
+}
+
+/** Whether an option names one search, so that the result has the counts of that search. */
+export function namesSearch(modes: readonly SearchMode[]): boolean {
+  const naming = ['plain', 'symbolic', 'symmetry', 'lowMemory', 'checkpoint', 'profile'];
+  return modes.some((mode) => naming.includes(mode));
 }

@@ -15,14 +15,10 @@ export interface CheckOptions
     Omit<SearchOptions, 'batchMin' | 'copies' | 'isPauseDue' | 'order' | 'search' | 'workers'>,
     FindingOptions {
   /**
-   * `breadth-first` is the plain search, whose depth and counts other tools can reproduce.
-   * `depth-first` is the same with less memory, but can't use several threads or save checkpoints.
-   * By default, the result is that of the plain search, unless its states are too many for the
-   * limits, or never end. Then it is that of `auto`.
-   *
-   * With `auto`, the plain search takes turns with the symbolic one, with reductions and with
-   * random walks, as in `faultline check`. This decides far larger models. An option that names a
-   * search, or limits the depth, means that search alone.
+   * With `auto`, the default, several searches take turns, and the result has the counts of the one
+   * that has decided. `breadth-first` is the plain search alone, whose depth and counts other tools
+   * can reproduce. `depth-first` is the same with less memory, but can't use several threads or
+   * save checkpoints. An option that names a search, or limits the depth, means that search alone.
    */
   readonly search?: SearchOptions['search'] | 'auto';
   /**
@@ -105,41 +101,12 @@ export interface AsyncCheckOptions extends CheckOptions, SliceOptions<CheckProgr
   /** Whether `timeMax` has passed. @internal */
   readonly isTimeUp?: (() => boolean) | undefined;
   /**
-   * Returns the fraction of the caller's time, such as a test's timeout, that is used up. If the
-   * plain search may miss that deadline, other searches join it.
-   *
-   * @internal
-   */
-  readonly timeUsed?: (() => number) | undefined;
-  /**
-   * Whether the caller has only some seconds, so that the extra searches with shorter ticks or
-   * older times get less work.
-   *
-   * @internal
-   */
-  readonly isBrief?: boolean | undefined;
-  /**
    * The name of the mutant, if the model is one. A mutant may act on messages that are obsolete in
    * the original protocol.
    *
    * @internal
    */
   readonly mutant?: string | undefined;
-  /**
-   * If true, the result for a model that reads the clock has the numbers of states of the search
-   * for all time (aging). By default, it has those of the search that stops the clock at a time
-   * limit (the horizon).
-   *
-   * @internal
-   */
-  readonly agesFirst?: boolean | undefined;
-  /**
-   * If true, the check of a model that reads the clock ends soon after a proof. It doesn't go on to
-   * count all states up to its time limit (the horizon).
-   *
-   * @internal
-   */
-  readonly endsAtProof?: boolean | undefined;
 }
 
 /** The options that say which findings about a machine count as errors. */

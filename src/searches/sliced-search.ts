@@ -57,7 +57,7 @@ export interface SlicedSearch {
   status(): SearchStatus;
   /**
    * All that the search knows about the model by now. After every turn, this list replaces the last
-   * one in the ledger.
+   * one.
    */
   facts?(): readonly ModelFact[];
   /** The counterexamples and witnesses found since the last call. */
@@ -91,6 +91,8 @@ export interface SearchStatus {
    * search. So the figure doesn't depend on which other searches run.
    */
   readonly ownWork?: number;
+  /** For a search that raises a bound: what `ownWork` is expected to be once the next is complete. */
+  readonly workAtNextBound?: number;
   /**
    * Whether the search deserves more work, because it is about to end or is following up on a sign
    * of a violation.

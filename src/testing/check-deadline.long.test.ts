@@ -69,10 +69,9 @@ describe('expectHolds in a test with a timeout', () => {
     expect(() => expectHolds(counting(5, 7))).toThrow('give it more time');
   });
 
-  it('takes the verdict of another search if the plain one has no time to finish', () => {
+  it('takes the verdict of another search if the plain one is slow', () => {
     vi.spyOn(testTimeout, 'currentTimeout').mockReturnValue(undefined);
-    const late = { timeUsed: () => 0.8 } as object;
-    expect(expectHolds(counting(2, 30), late).symbolic?.states).toBe(String(2 ** 30));
+    expect(expectHolds(counting(2, 30)).symbolic?.states).toBe(String(2 ** 30));
   });
 
   it('passes a protocol that resends', () => {

@@ -16,8 +16,6 @@ const growthShare = 0.7;
  * range of milliseconds. A passing check needs that time for its audits.
  */
 const margin = { share: 0.25, minMs: 100, maxMs: 1500 };
-/** With a timeout shorter than this, a check has no time to try every finer time grid. */
-const briefMs = 30_000;
 /**
  * If the test runner lets late tests pass, a growing value only ends a check once it has reached
  * this size.
@@ -51,17 +49,14 @@ export class CheckDeadline {
       (isStrict && isPast(endMs)) ||
       (isPast(growthShare * leftMs) && this.#grows(isStrict ? 0 : endlessMin));
     // If several searches take turns, the check handles a growing value by choosing a bound for it.
-    this.#isAlone =
-      options.search === 'breadth-first' || !takesTurns(['auto', ...modesIn(options)], {});
+    this.#isAlone = !takesTurns(modesIn(options), {});
     return {
       signal: {
         get aborted() {
           return isOver();
         },
       },
-      isBrief: isStrict && timeout.ms < briefMs,
       isPauseDue: () => isStrict && isPast(endMs),
-      timeUsed: () => (isStrict ? (realNow() - this.#started) / leftMs : 0),
       onGrowth: this.#isAlone ? (findGrowth) => (this.#findGrowth = findGrowth) : undefined,
       ...options,
     };

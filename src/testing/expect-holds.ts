@@ -1,6 +1,6 @@
 import type { Protocol } from '../protocol/protocol.ts';
 import { worstViolation } from '../engine/verdict/verdict.ts';
-import { modelToCheck } from '../check/check-run.ts';
+import { modelToCheck } from '../check/model-to-check.ts';
 import { searchAtOnce } from '../check/check.ts';
 import type { ExplainedCheck } from '../check/explain.ts';
 import { readOptions } from '../check/given-options.ts';
@@ -28,8 +28,7 @@ import type { CheckResult } from '../check/result.ts';
  * outside the charts.
  *
  * @param protocol - Made by `defineProtocol`.
- * @param options - Size, parameters, mutation, faults, limits. For a large model, add
- *   `search: 'auto'`.
+ * @param options - Size, parameters, mutation, faults, limits.
  * @returns The result of the check, for more assertions, such as the number of distinct states.
  * @throws Error if the verdict is `violated` or `unknown`; FaultlineError and SpecError like
  *   `checkSync`.
@@ -46,7 +45,7 @@ export function expectHolds(protocol: Protocol, options: CheckOptions = {}): Che
   const model = modelToCheck(protocol, options);
   const { result, explained } = runPlan(
     model,
-    readOptions({ ...deadline.limiting(options), endsAtProof: true }),
+    readOptions(deadline.limiting(options)),
     abilities(),
     {},
   ) as FinishedPlan;

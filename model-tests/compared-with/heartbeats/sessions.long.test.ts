@@ -5,7 +5,7 @@
 import { checkSync, modelOf, type Protocol } from 'faultline';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { CheckRun } from '../../../src/check/check-run.ts';
+import { CheckRun } from '../../../src/check/check.ts';
 import { stateRecord } from '../../../src/engine/system/state-record.ts';
 import { storedSlots } from '../../../src/engine/verdict/trace.ts';
 import { withServerVersion } from '../../../src/traces/files/earlier-servers.ts';

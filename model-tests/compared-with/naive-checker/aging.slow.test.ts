@@ -214,7 +214,7 @@ const options = { keepGoing: true, statesMax };
  * it counts as found.
  */
 function withAges(protocol: Protocol): CheckResult {
-  const result = checkWithoutZones(protocol, { ...options, agesFirst: true });
+  const result = checkWithoutZones(protocol, options);
   const properties = result.properties.map((one) =>
     one.unconfirmed ? { ...one, verdict: 'violated' as const, trace: one.unconfirmed.trace } : one,
   );
@@ -276,7 +276,6 @@ describe('On random protocols that store, send, compare and subtract times', () 
       const aged = checkWithoutZones(protocol, {
         keepGoing: true,
         statesMax: 3000,
-        agesFirst: true,
       });
       if (!hasAged(aged) || aged.covering === undefined) continue;
       const real = checkSync(protocol, { ...options, search: 'breadth-first', time: { horizon } });

@@ -8,7 +8,6 @@ import { Climb } from '../../../src/searches/climb/climb.ts';
 import { partKey } from '../../../src/searches/coverage-log.ts';
 import { partsOnTrace } from '../../../src/searches/exercised-parts.ts';
 
-const asCommand = { search: 'auto', agesFirst: true } as const;
 
 /** A mailer that only looks at the head of its queue. Bounced mails stay there. */
 function mailer(window: number): Protocol {
@@ -96,7 +95,7 @@ function upload(partsMax: number): Protocol {
 
 describe('The climb finds a livelock', () => {
   it('that needs a whole batch of equal items', () => {
-    const { verdict, trace } = checkSync(mailer(60), asCommand).properties[0]!;
+    const { verdict, trace } = checkSync(mailer(60)).properties[0]!;
     expect(verdict).toBe('violated');
     expect(trace!.steps.length - trace!.cycle!.start).toBe(2);
     expect(trace!.steps.filter(({ action }) => action.kind === 'stimulus')).toHaveLength(61);

@@ -2,7 +2,7 @@ import { checkSync, modelOf, role, type Protocol } from '#faultline';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine } from 'xstate';
-import { CheckRun } from '../../../src/check/check-run.ts';
+import { CheckRun } from '../../../src/check/check.ts';
 import { Successors } from '../../../src/engine/explore/transition-system.ts';
 import { judges } from '../../../src/engine/refinement.ts';
 import { stateRecord } from '../../../src/engine/system/state-record.ts';

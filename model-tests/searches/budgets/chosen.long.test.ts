@@ -3,7 +3,6 @@ import { describe, expect, it } from 'vitest';
 import { faultline } from '../../interfaces/cli/support/faultline.ts';
 import { drafts, keypads, orders, readings, tickets } from './protocols.ts';
 
-const asCommand = { search: 'auto', agesFirst: true } as const;
 const budgetsIn = ({ properties }: CheckResult) => properties[0]!.scope?.budgets;
 
 async function command(id: string, ...flags: string[]) {
@@ -14,7 +13,7 @@ async function command(id: string, ...flags: string[]) {
 
 describe('Budgets that Faultline chooses', () => {
   it('limit only the source of the growth', () => {
-    const result = checkSync(orders, asCommand);
+    const result = checkSync(orders);
     expect(result.verdict).toBe('unknown');
     expect(budgetsIn(result)).toEqual({ user: { order: expect.any(Number) } });
     expect(budgetsIn(result)!.user!.order).toBeGreaterThanOrEqual(3);
@@ -49,7 +48,7 @@ describe('Budgets that Faultline chooses', () => {
   });
 
   it('find a wait that is a millisecond too long', () => {
-    expect(checkSync(tickets, { ...asCommand, parameters: { validMs: 60_001 } }).verdict).toBe(
+    expect(checkSync(tickets, { parameters: { validMs: 60_001 } }).verdict).toBe(
       'violated',
     );
   });
@@ -57,13 +56,12 @@ describe('Budgets that Faultline chooses', () => {
   it.each([drafts, keypads])(
     'hide no short run of $id in which one process does all the work',
     (protocol) => {
-      expect(checkSync(protocol, asCommand).verdict).toBe('violated');
+      expect(checkSync(protocol).verdict).toBe('violated');
     },
   );
 
   it('leave a bug behind a threshold to the climb', () => {
     const { verdict, searches } = checkSync(orders, {
-      ...asCommand,
       parameters: { capacity: 150 },
     });
     expect([verdict, searches!.find(({ name }) => name === 'climb')!.decided]).toEqual([
@@ -75,7 +73,6 @@ describe('Budgets that Faultline chooses', () => {
   it("aren't offered if the check is interrupted before the climb has ended", async () => {
     const signal = { aborted: false };
     const { verdict, ending, offer } = await check(orders, {
-      ...asCommand,
       signal,
       onProgress: ({ budget = 0 }) => (signal.aborted ||= budget > 2),
     });
@@ -85,12 +82,12 @@ describe('Budgets that Faultline chooses', () => {
 
 describe('The budget of a timer in a timed model', () => {
   it('is raised until it outlasts a short wait', () => {
-    expect(budgetsIn(checkSync(readings, asCommand))!.sensor!['1000']).toBeGreaterThanOrEqual(10);
+    expect(budgetsIn(checkSync(readings))!.sensor!['1000']).toBeGreaterThanOrEqual(10);
   });
 
   it("doesn't pass if it ends all runs before a wait is over", () => {
     const parameters = { alarmMs: 86_400_000, mayRing: false };
-    expect(checkSync(readings, { ...asCommand, parameters }).verdict).toBe('unknown');
+    expect(checkSync(readings, { parameters }).verdict).toBe('unknown');
   });
 });
 

@@ -5,7 +5,7 @@
 import { checkSync, modelOf, type Budgets, type Protocol, type Trace } from '#faultline';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { CheckRun } from '../../../src/check/check-run.ts';
+import { CheckRun } from '../../../src/check/check.ts';
 import { judges } from '../../../src/engine/refinement.ts';
 import type { Action } from '../../../src/engine/system/action.ts';
 import { stateRecord } from '../../../src/engine/system/state-record.ts';

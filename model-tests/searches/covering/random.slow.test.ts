@@ -7,10 +7,10 @@ import {
   type Protocol,
 } from '#faultline';
 import { describe, expect, it } from 'vitest';
-import { only } from '../../../src/check/schedule/some-policies.fixture.ts';
+import { only } from '../../../src/check/schedule/some-searches.fixture.ts';
 import { runSchedule } from '../../../src/check/schedule/schedule.ts';
 import { isCoverable } from '../../../src/engine/system/unbounded-messages.ts';
-import { CheckRun } from '../../../src/check/check-run.ts';
+import { CheckRun } from '../../../src/check/check.ts';
 import { runCheck } from '../../../src/check/plan.ts';
 import { partKey } from '../../../src/searches/coverage-log.ts';
 import { coveringCoverage } from '../../../src/searches/covering/measure-coverage.ts';

@@ -4,9 +4,8 @@ import { CheckRun } from '../../../src/check/check.ts';
 import type { SymbolicTuning } from '../../../src/searches/symbolic/symbolic-run.ts';
 import { isLiveness } from '../../../src/protocol/property.ts';
 import { runCheck } from '../../../src/check/plan.ts';
-import { modelToCheck } from '../../../src/check/check-run.ts';
-import { allPolicies } from '../../../src/check/schedule/all-policies.ts';
-import { symbolicAlonePolicy } from '../../../src/check/schedule/policies/symbolic.ts';
+import { modelToCheck } from '../../../src/check/model-to-check.ts';
+import { allStarts } from '../../../src/check/schedule/all-starts.ts';
 import { runSchedule } from '../../../src/check/schedule/schedule.ts';
 import { SymbolicSearch } from '../../../src/searches/symbolic/adapter.ts';
 import { verdictInTicks } from '../../support/established.ts';
@@ -22,9 +21,9 @@ export async function withDiagrams(
 ): Promise<CheckResult> {
   const search: Search = (model) =>
     runSchedule(model, options, {
-      policies: () => allPolicies,
-      first: {
-        ...symbolicAlonePolicy,
+      starts: allStarts,
+      named: {
+        name: 'symbolic',
         start: ({ model: timed }) =>
           new SymbolicSearch(timed, withAids(options), { explicitStatesMax: 0, ...tuning }),
       },

@@ -36,12 +36,7 @@ function command({ protocol, fixed, statesMax }: Row, ...flags: string[]) {
   return faultline(['check', `model-tests/searches/turns/protocols.ts#${protocol.id}`, ...flags]);
 }
 
-// With its usual memory, the library waits a minute for the plain search of the large model.
-const optionsOf = ({ fixed, statesMax }: Row) => ({
-  parameters: { fixed },
-  statesMax,
-  bytesMax: 2 ** 26,
-});
+const optionsOf = ({ fixed, statesMax }: Row) => ({ parameters: { fixed }, statesMax });
 const withSize = ({ protocol, fixed }: Row): Protocol => ({
   ...protocol,
   sizes: { only: { fixed } },
@@ -96,7 +91,3 @@ for (const row of rows) {
     }
   });
 }
-
-it('The library gives up the plain search of the large model without a limit, too', async () => {
-  expect((await check(large, { parameters: { fixed: true } })).verdict).toBe('holds');
-});

@@ -160,7 +160,7 @@ describe('The search up to the default horizon', () => {
         ),
       }),
     });
-    const options = { search: 'auto', agesFirst: true, statesMax: 100_000_000 } as const;
+    const options = { statesMax: 100_000_000 } as const;
     expect(verdictOrOffer(checkSync(protocol, options))).toBe('offered');
   });
 });

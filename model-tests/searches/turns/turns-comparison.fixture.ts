@@ -2,7 +2,7 @@ import { expect } from 'vitest';
 import { modelOf, replayTrace, traceToJson } from '#faultline';
 import type { CheckOptions, CheckResult, Protocol, SearchName } from '#faultline';
 import { runSchedule } from '../../../src/check/schedule/schedule.ts';
-import { only } from '../../../src/check/schedule/some-policies.fixture.ts';
+import { only } from '../../../src/check/schedule/some-searches.fixture.ts';
 import { runCheck } from '../../../src/check/plan.ts';
 import { verdictInTicks } from '../../support/established.ts';
 import type { Search } from '../../../src/check/result.ts';

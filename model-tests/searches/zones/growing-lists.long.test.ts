@@ -55,7 +55,6 @@ function journal(isBad: (state: Journal) => boolean, pollMs?: number) {
   });
 }
 
-const asCommand = { search: 'auto', agesFirst: true } as const;
 
 /** Two entries are 7 ms apart, and the journal has been flushed. */
 function isCloseAfter(writes: number, flushes: number) {
@@ -73,14 +72,13 @@ describe('Zones in a timed model whose list grows', () => {
   ])('cover exactly the budgets below a bug of %i writes and %i timeouts', (writes, flushes) => {
     const verdictWith = (write: number) =>
       checkSync(journal(isCloseAfter(writes, flushes)), {
-        ...asCommand,
         budgets: { node: { write } },
       }).verdict;
     expect([verdictWith(writes - 1), verdictWith(writes)]).toEqual(['holds in bounds', 'violated']);
   });
 
   it('find a shallow bug behind a long timer', () => {
-    const { verdict, searches } = checkSync(journal(isCloseAfter(3, 2)), asCommand);
+    const { verdict, searches } = checkSync(journal(isCloseAfter(3, 2)));
     expect(verdict).toBe('violated');
     expect(searches?.find(({ name }) => name === 'zones')?.decided).toEqual(['safe']);
   });
@@ -88,7 +86,6 @@ describe('Zones in a timed model whose list grows', () => {
   it('get an offer of a budget, at every millisecond', () => {
     const result = checkSync(
       journal(({ flushes }) => flushes < 0),
-      asCommand,
     );
     expect(verdictOrOffer(result)).toBe('offered');
     expect(result.properties[0]!.scope).toEqual({
@@ -117,15 +114,15 @@ describe('Zones in a timed model whose list grows', () => {
         }),
       }),
     });
-    expect(checkSync(protocol, asCommand).verdict).toBe('violated');
+    expect(checkSync(protocol).verdict).toBe('violated');
   });
 
   it('pass nothing if a delay rules out the random runs beyond the bound', () => {
     const protocol = journal(({ flushes }) => flushes < 0, 150);
-    expect(() => checkSync(protocol, asCommand)).toThrow('FL213');
+    expect(() => checkSync(protocol)).toThrow('FL213');
   });
 
   it('find a bug that needs two writes and 600 polls', () => {
-    expect(checkSync(journal(isCloseAfter(2, 1), 1000), asCommand).verdict).toBe('violated');
+    expect(checkSync(journal(isCloseAfter(2, 1), 1000)).verdict).toBe('violated');
   });
 });

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { CheckRun } from '../../../src/check/check-run.ts';
+import { CheckRun } from '../../../src/check/check.ts';
 import { System } from '../../../src/engine/system/system.ts';
 import { modelOf, type Model } from '../../../src/protocol/model.ts';
 import { Random } from '../../../src/base/random.ts';

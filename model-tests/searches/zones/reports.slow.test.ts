@@ -18,7 +18,7 @@ describe.each([
   async function checkDesign(fixed: boolean) {
     const url = new URL(`../../../${designPath(`durations/${file}.js`)}`, import.meta.url).href;
     const { design } = (await import(url)) as { design: Protocol };
-    const options = { search: 'auto', agesFirst: true, parameters: { fixed } } as const;
+    const options = { parameters: { fixed } } as const;
     return checkSync(design, options);
   }
 

@@ -1,21 +1,20 @@
 import { checkSync, type CheckOptions, type CheckResult, type Protocol } from '#faultline';
 import { describe, expect, it } from 'vitest';
-import { modelToCheck } from '../../../src/check/check-run.ts';
+import { modelToCheck } from '../../../src/check/model-to-check.ts';
 import { doubtsAbout } from '../../../src/check/doubts.ts';
 import { runCheck } from '../../../src/check/plan.ts';
 import { runSchedule } from '../../../src/check/schedule/schedule.ts';
-import { allPolicies } from '../../../src/check/schedule/all-policies.ts';
+import { allStarts } from '../../../src/check/schedule/all-starts.ts';
 import { doubtText } from '../../../src/report/text/doubts.ts';
 import { stamping } from './small-protocols.ts';
 
 const design = new URL('../../designs/durations/polled-lease.js', import.meta.url).href;
 const { polledLease } = (await import(design)) as { polledLease: Protocol };
-const asCommand = { search: 'auto', agesFirst: true } as const;
 
 /** Checks with a small part of the usual work. */
 function checkBriefly(protocol: Protocol, own: CheckOptions): CheckResult {
-  const options = { ...asCommand, ...own };
-  const settings = { policies: () => allPolicies, scale: 0.02 };
+  const options = { ...own };
+  const settings = { starts: allStarts, scale: 0.02 };
   return runCheck(modelToCheck(protocol, options), options, {
     search: (model, given) => runSchedule(model, given, settings),
   }) as CheckResult;
@@ -40,7 +39,7 @@ describe('A model that nothing decides gets one next step, which leads to a proo
     const doubts = doubtsAbout(result).filter(({ kind }) => kind !== 'beyond bound');
     expect(doubts.map(doubtText)).toEqual([expect.stringMatching(advice)]);
     const parameters = { clients: 2, ...after };
-    expect(checkSync(polledLease, { ...asCommand, parameters }).verdict).toBe('holds');
+    expect(checkSync(polledLease, { parameters }).verdict).toBe('holds');
   });
 });
 

@@ -46,7 +46,7 @@ const never = (isBad: (view: View) => boolean): Fields => ({
 
 /** The result as the command has it. */
 const checked = (protocol: Protocol, options: CheckOptions = {}) =>
-  checkWithoutZones(protocol, { ...options, agesFirst: true });
+  checkWithoutZones(protocol, options);
 const textOf = (result: CheckResult) =>
   checkText(result, { columns: 400, unicode: true, palette: plainPalette, seconds: 0 });
 /** Without zones, a behavior that never ends may rest on samples, and is then only shown. */
@@ -728,7 +728,7 @@ describe('Where times cannot age, the verdict names the horizon and the reason',
       'the search for all time has no end',
     ],
   ])('for %s', (_, protocol, why) => {
-    const result = checkWithoutZones(protocol, { agesFirst: true }, ['budgets']);
+    const result = checkWithoutZones(protocol, {}, ['budgets']);
     const horizon = result.aging!.horizon!;
     expect(horizon).toBeGreaterThanOrEqual(32);
     expect(result.properties[0]!.scope).toEqual({

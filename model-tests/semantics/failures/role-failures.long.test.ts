@@ -13,7 +13,7 @@ import { isExplained } from '#faultline/internal';
 import type { Fairness, Protocol } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, emit } from 'xstate';
-import { only } from '../../../src/check/schedule/some-policies.fixture.ts';
+import { only } from '../../../src/check/schedule/some-searches.fixture.ts';
 import { runSchedule } from '../../../src/check/schedule/schedule.ts';
 import { naiveSearch } from '../../compared-with/naive-checker/naive-search.ts';
 import { countsOf, verdictsOf } from '../../compared-with/published-models/counts.ts';

@@ -21,7 +21,6 @@ import { marginLease, quorumLease } from './wrong-clocks.ts';
 import { verdictOrOffer } from '../../support/established.ts';
 
 const roles = ['node'];
-const auto = { search: 'auto', agesFirst: true } as const;
 
 describe.each([
   ['drift.max', (ticks: number, max: number) => ({ drift: { ticks, max, roles } })],
@@ -42,8 +41,8 @@ describe.each([
       const protocol = lease(errors);
       const inTicks = { search: 'breadth-first', time: { horizon: 6 } } as const;
       const results = [
-        checkSync(protocol, auto),
-        checkWithoutZones(protocol, auto),
+        checkSync(protocol),
+        checkWithoutZones(protocol),
         checkWithoutZones(protocol, inTicks),
       ];
       expect(results.map(verdictOrOffer)).toEqual(verdicts);
@@ -75,7 +74,7 @@ describe.each([
 
   it('allows an error that does harm only between two ticks, and its trace opens again', async () => {
     const protocol = marginLease(700, faults(1, 1));
-    const [property] = checkSync(protocol, auto).properties;
+    const [property] = checkSync(protocol).properties;
     expect(property!.verdict).toBe('violated');
     const trace = property!.trace!;
     const about = { spec: protocol.id, property };

@@ -5,8 +5,8 @@
  */
 import { verdictsOf } from '../conclude.ts';
 import { drifts } from '../outcome-entries.ts';
-import type { CheckLedger } from '../schedule/check-ledger.ts';
-import { allPolicies } from '../schedule/all-policies.ts';
+import { allStarts } from '../schedule/all-starts.ts';
+import type { CheckState } from '../schedule/check-state.ts';
 import { heapTest } from '../memory.ts';
 import { Scheduler } from '../schedule/schedule.ts';
 import type { SchedulerSettings } from '../schedule/scheduler-settings.ts';
@@ -185,13 +185,13 @@ export class Original {
    */
   #progress: { readonly found: ChartProgress | undefined } | undefined;
 
-  private constructor(ledger: CheckLedger, outcome: CheckOutcome, limits: SearchLimits) {
-    const steps = ledger.settings.steps!;
+  private constructor(check: CheckState, outcome: CheckOutcome, limits: SearchLimits) {
+    const steps = check.settings.steps!;
     this.#steps = steps;
-    this.work = ledger.work();
+    this.work = check.work();
     const { distinctStates, searches = [], aging, symbolic, knownSteps } = outcome;
-    this.#declared = ledger.model;
-    this.model = withProbedHorizon(withoutBudgets(ledger.model));
+    this.#declared = check.model;
+    this.model = withProbedHorizon(withoutBudgets(check.model));
     this.result = verdictsOf(outcome);
     this.holding = this.result.properties.filter(isHolding).map(({ name }) => name);
     this.#system = systemOf(outcome, this.model);
@@ -207,19 +207,19 @@ export class Original {
       isShortOfMemory: limits.isShortOfMemory ?? heapTest(),
       statesMax: limits.statesMax ?? statesMax,
     };
-    this.#workMax = symbolic && growthMax * ledger.work();
+    this.#workMax = symbolic && growthMax * check.work();
     this.#largest = Math.max(
       0,
       ...knownSteps.map(({ tables }) => new DataMeter().measure(tables).largest),
     );
-    const zones = ledger.knows('all runs covered') ? ledger.last('zones')!.outcomes[0] : undefined;
+    const zones = check.knows('all runs covered') ? check.last('zones')!.outcomes[0] : undefined;
     const ofZones = zones?.isExplored === true ? zones.measureCoverage().items : [];
     this.#knowsAllSteps =
       zones?.isExplored === true ||
       !(
-        ledger.readsClock ||
-        drifts(ledger.model) ||
-        outcome.model.budgets !== ledger.model.budgets
+        check.readsClock ||
+        drifts(check.model) ||
+        outcome.model.budgets !== check.model.budgets
       );
     for (const { role, chart } of this.model.processes) {
       const passed = new Set([
@@ -248,7 +248,7 @@ export class Original {
       const meter = { work: 0 };
       const searching = search(model, limits, { keepGoing: true }, { steps, meter });
       const found = yield* withinWork(searching, meter, workMax);
-      original = found && new Original(found.ledger, found.outcome, limits);
+      original = found && new Original(found.check, found.outcome, limits);
       return original;
     } finally {
       if (original === undefined) steps.release();
@@ -366,7 +366,7 @@ export class Original {
       // doubles with each step would otherwise fill the memory within one slice.
       isPauseDue: () =>
         (current !== undefined && isOutgrown(current)) || limits.isPauseDue?.() === true,
-      ...(workMax !== undefined && { search: 'auto', statesMax: undefined }),
+      ...(workMax !== undefined && { statesMax: undefined }),
     };
     const { outcome } = yield* search(model, limits, options, {
       steps: this.#steps,
@@ -567,8 +567,8 @@ function* search(
   model: Model,
   { statesMax, bytesMax, isPauseDue, isShortOfMemory = heapTest() }: SearchLimits,
   own: AsyncCheckOptions,
-  { meter, ...settings }: Omit<SchedulerSettings, 'policies'> & { readonly meter: WorkMeter },
-): Pausable<{ ledger: CheckLedger; outcome: CheckOutcome }, StatesFound> {
+  { meter, ...settings }: Omit<SchedulerSettings, 'starts'> & { readonly meter: WorkMeter },
+): Pausable<{ check: CheckState; outcome: CheckOutcome }, StatesFound> {
   let states = 0;
   const options: AsyncCheckOptions = {
     statesMax,
@@ -580,11 +580,11 @@ function* search(
     },
     ...own,
   };
-  const schedule = new Scheduler(model, options, { ...settings, policies: () => allPolicies });
+  const schedule = new Scheduler(model, options, { ...settings, starts: allStarts });
   const work = schedule.run();
   for (let step = work.next(); ; step = work.next(step.value)) {
-    meter.work = schedule.ledger.work();
-    if (step.done === true) return { ledger: schedule.ledger, outcome: step.value };
+    meter.work = schedule.check.work();
+    if (step.done === true) return { check: schedule.check, outcome: step.value };
     yield states;
   }
 }

@@ -9,8 +9,7 @@ import { budgetsFrom, listBudgets } from '../../protocol/budgets.ts';
 import { showsWitness } from '../../protocol/property-scopes.ts';
 import type { ConfirmedGrowth, GrowthSource } from '../../searches/growth.ts';
 import type { FoundRun, Ledger, NoRun } from '../../searches/ledger-entry.ts';
-import { once, type SearchOutcome } from '../../searches/outcome.ts';
-import { exercisedTransitions } from '../../searches/reached.ts';
+import type { SearchOutcome } from '../../searches/outcome.ts';
 import {
   askingOnly,
   noProgress,
@@ -22,11 +21,9 @@ import type { CheckOutcome } from '../result.ts';
 import { Scheduler } from './schedule.ts';
 import { SourceChoice } from './source-choice.ts';
 import type { CompletedBudgets, ModelFact } from '../../searches/model-facts.ts';
-import type { CheckLedger } from './check-ledger.ts';
-import { needsBound } from './infinite-models.ts';
-import { gridsPolicy } from './policies/grids.ts';
-import type { SearchPolicy } from './search-policy.ts';
-import { workLimits } from './work-limits.ts';
+import type { CheckState } from './check-state.ts';
+import { needsBound } from './prospects.ts';
+import { searchTable, workLimits, type RowId } from './table.ts';
 
 /**
  * A timed model gets one extra check, which has this many times the budget but visits only short
@@ -56,6 +53,8 @@ type Ending =
 interface Completed extends CompletedBudgets {
   readonly outcome: CheckOutcome;
   readonly scopes: readonly NoRun[];
+  /** The work that all checks are expected to have done once the next budget is checked, too. */
+  readonly nextWork: number;
 }
 
 /**
@@ -68,7 +67,7 @@ export class BudgetedChecks implements SlicedSearch {
   readonly localSteps = 0;
   isAtMilestone = false;
   isInSlice = false;
-  readonly #ledger: CheckLedger;
+  readonly #check: CheckState;
   readonly #mayOffer: () => boolean;
   readonly #rest: Pausable<void>;
   /**
@@ -77,7 +76,7 @@ export class BudgetedChecks implements SlicedSearch {
    */
   #findings: Ledger = [];
   #completed: Completed | undefined;
-  #running: CheckLedger | undefined;
+  #running: CheckState | undefined;
   #progress = noProgress;
   /**
    * The work of the extra check with a much higher budget. It doesn't count toward the limits for
@@ -90,8 +89,8 @@ export class BudgetedChecks implements SlicedSearch {
    * @param mayOffer - Whether the model still seems infinite, so that the best possible result is
    *   to suggest budgets to the user.
    */
-  constructor(ledger: CheckLedger, mayOffer: () => boolean) {
-    this.#ledger = ledger;
+  constructor(check: CheckState, mayOffer: () => boolean) {
+    this.#check = check;
     this.#mayOffer = mayOffer;
     this.#rest = this.#chooseSources();
   }
@@ -105,14 +104,13 @@ export class BudgetedChecks implements SlicedSearch {
   }
 
   get #roundedWork(): number {
-    const { milestone } = workLimits.budgets;
-    return milestone * Math.floor(this.work / milestone);
+    return workLimits.turn * Math.floor(this.work / workLimits.turn);
   }
 
   *#chooseSources(): Pausable<void> {
-    const ledger = this.#ledger;
-    const choice = new SourceChoice(ledger.model);
-    choice.addRun((ledger.fact('growth') ?? ledger.fact('growing list'))!.growth.sources());
+    const check = this.#check;
+    const choice = new SourceChoice(check.model);
+    choice.addRun((check.fact('growth') ?? check.fact('growing list'))!.growth.sources());
     for (let sources = choice.next(); sources !== undefined; sources = choice.next()) {
       const ending = yield* this.#raiseBudget(sources);
       if (ending.kind === 'checked' || this.#completed?.coversAll === true) return;
@@ -133,20 +131,20 @@ export class BudgetedChecks implements SlicedSearch {
    */
   *#raiseBudget(sources: readonly GrowthSource[]): Pausable<Ending> {
     let lastWork: number | undefined;
-    let needsShortRuns = this.#ledger.model.time.timeouts === 'timed';
+    let needsShortRuns = this.#check.model.time.timeouts === 'timed';
     let isDoubling = true;
     for (let max = 1; ;) {
       const workBefore = this.work;
-      const ending = yield* this.#check(
+      const ending = yield* this.#checkWithin(
         sources,
         max,
-        max === 1 ? workLimits.budgets.trial : Infinity,
+        max === 1 ? workLimits.attempt : Infinity,
       );
       if (ending.kind !== 'checked') return ending;
       const { outcome } = ending;
       const scopes = scopesIn(outcome);
       const isRefuted = this.#noteFindings(outcome);
-      if (isRefuted && this.#ledger.options.keepGoing !== true) return ending;
+      if (isRefuted && this.#check.options.keepGoing !== true) return ending;
       if (outcome.ending !== 'complete' || !outcome.isExplored) return { kind: 'too large' };
       if (this.#completed?.coversAll === true && isWeaker(scopes, this.#completed.scopes))
         return ending;
@@ -163,7 +161,6 @@ export class BudgetedChecks implements SlicedSearch {
         scopes,
         max,
         coversAll,
-        reached: once(() => exercisedTransitions(outcome)),
         nextWork: this.work - this.#shortRunsWork + nextWork,
       };
       isDoubling &&= isCheapRise(lastWork, work);
@@ -175,33 +172,33 @@ export class BudgetedChecks implements SlicedSearch {
   }
 
   *#isRefutedInShortRuns(sources: readonly GrowthSource[], max: number): Pausable<boolean> {
-    const { model, options } = this.#ledger;
+    const { model, options } = this.#check;
     this.#shortRunsStart = this.work;
-    yield* this.#check(sources, shortRunsFactor * max, workLimits.budgets.shortRuns);
+    yield* this.#checkWithin(sources, shortRunsFactor * max, workLimits.widen);
     this.#shortRunsWork += this.work - this.#shortRunsStart;
     this.#shortRunsStart = undefined;
     const runs = ofKind(this.#findings, 'run');
     return options.keepGoing !== true && runs.some(({ property }) => endsSearch(model, property));
   }
 
-  *#check(sources: readonly GrowthSource[], max: number, workMax: number): Pausable<Ending> {
+  *#checkWithin(sources: readonly GrowthSource[], max: number, workMax: number): Pausable<Ending> {
     const scheduler = this.#schedulerFor(sources, max);
-    const { ledger } = scheduler;
+    const { check } = scheduler;
     const steps = scheduler.run();
     const workBefore = this.work + setupWork;
-    this.#running = ledger;
+    this.#running = check;
     try {
       for (let step = steps.next(); ; step = steps.next(step.value)) {
-        this.work = workBefore + ledger.work();
+        this.work = workBefore + check.work();
         if (step.done === true) return { kind: 'checked', outcome: step.value };
-        const growth = growthOf(ledger);
+        const growth = growthOf(check);
         if (growth !== undefined) return { kind: 'grows', growth };
-        if (ledger.work() > workMax) return { kind: 'too large' };
+        if (check.work() > workMax) return { kind: 'too large' };
         this.isInSlice = scheduler.isInSlice;
         yield;
       }
     } finally {
-      this.#findings = [...this.#findings, ...runsIn(ledger.entries)];
+      this.#findings = [...this.#findings, ...runsIn(check.ledger)];
       this.#running = undefined;
       this.isInSlice = false;
       steps.return(undefined as never);
@@ -209,7 +206,7 @@ export class BudgetedChecks implements SlicedSearch {
   }
 
   #schedulerFor(sources: readonly GrowthSource[], max: number): Scheduler {
-    const { model, options, policies, unproved, steps } = this.#ledger;
+    const { model, options, starts, unproved, steps } = this.#check;
     const { statesMax, bytesMax, keepGoing, compareAll, ignored, isPauseDue } = options;
     const found = ofKind(this.#findings, 'run').map(({ property }) => property);
     const open = unproved.filter((name) => !found.includes(name));
@@ -217,13 +214,13 @@ export class BudgetedChecks implements SlicedSearch {
       ...listBudgets(model.budgets),
       ...sources.map(({ role, name }) => ({ role, name, max })),
     ]);
-    // Choose the searches for this inner check with budgets. It runs neither random walks nor the
-    // search `cheapest`, because the outer check runs those. With a budget of 1, it also skips the
-    // searches with shorter ticks or more time, which would only delay choosing the stimuli and
-    // timers to limit.
-    const isUsed = (policy: SearchPolicy) =>
-      !['budgets', 'cheapest', 'walks'].includes(policy.name) &&
-      (max > 1 || policy !== gridsPolicy);
+    // The outer check takes the random walks and chooses the bounds. With a budget of 1, further
+    // grids would only delay choosing the stimuli and timers to limit.
+    const isUsed = (id: RowId) => {
+      const { phase, name } = searchTable[id];
+      return phase === 'bound' ? name === 'plain' && max > 1 : name !== 'walks';
+    };
+    const used = Object.fromEntries(Object.entries(starts!).filter(([id]) => isUsed(id as RowId)));
     // If the zone search has decided the model with the last budget, it starts at once with the
     // next budget. It doesn't if the protocol has a constraint, because zones would look beyond
     // that constraint.
@@ -233,14 +230,11 @@ export class BudgetedChecks implements SlicedSearch {
       { ...askingOnly(model, open), budgets },
       {
         ...{ statesMax, bytesMax, keepGoing, compareAll, ignored, isPauseDue },
-        search: 'auto',
-        agesFirst: true,
         copiesMax: options.copiesMax,
         sampledAfterMs: options.sampledAfterMs,
-        isBrief: true,
         onProgress: (progress) => (this.#progress = { ...progress, budget: max }),
       },
-      { policies: () => policies.filter(isUsed), hasChosenBudgets: true, steps, prefersZones },
+      { starts: used, hasChosenBudgets: true, steps, prefersZones },
     );
   }
 
@@ -267,6 +261,7 @@ export class BudgetedChecks implements SlicedSearch {
       states: this.#progress.distinct,
       hasVerdicts: true,
       ownWork: (this.#shortRunsStart ?? this.#roundedWork) - this.#shortRunsWork,
+      workAtNextBound: this.#completed?.nextWork ?? 0,
     };
   }
 
@@ -295,10 +290,10 @@ function isCheapRise(lastWork: number | undefined, work: number): boolean {
 }
 
 /** What keeps growing in spite of the budgets, unless a search may still prove the model. */
-function growthOf(ledger: CheckLedger): ConfirmedGrowth | undefined {
-  if (ledger.hasLeader || ledger.isFinal) return undefined;
-  const isEndless = needsBound(ledger.last('aging') ?? ledger.primary);
-  return ledger.fact(isEndless ? 'growth' : 'growing list')?.growth;
+function growthOf(check: CheckState): ConfirmedGrowth | undefined {
+  if (check.hasTrial || check.isFinal) return undefined;
+  const isEndless = needsBound(check.last('aging') ?? check.primary);
+  return check.fact(isEndless ? 'growth' : 'growing list')?.growth;
 }
 
 /**

@@ -32,12 +32,12 @@ import {
 import type { FoundRun, Ledger, NoRun } from '../../searches/ledger-entry.ts';
 import type { CheckOutcome } from '../result.ts';
 import { exercisedTransitions } from '../../searches/reached.ts';
-import type { CheckLedger } from './check-ledger.ts';
-import { exceedsCallersWork } from './giving-up.ts';
-import { mayChooseBound } from './infinite-models.ts';
-import type { ScheduledSearch } from './search-policy.ts';
+import type { CheckState } from './check-state.ts';
+import { mayChooseBound } from './prospects.ts';
+import { exceedsCallersWork } from './shares.ts';
+import type { ScheduledSearch } from './scheduled-search.ts';
 import type { GridDirection, Variant } from './variant.ts';
-import { workLimits } from './work-limits.ts';
+import { workLimits } from './table.ts';
 
 /** What the ledger says about a check. */
 interface Judged {
@@ -62,53 +62,53 @@ interface Judged {
  * @throws SpecError for an error that a search has met. FaultlineError `FL213` if only zones could
  *   run, and they have failed.
  */
-export function outcomeOf(ledger: CheckLedger): CheckOutcome {
-  requireResult(ledger);
-  const counted = countedVariant(ledger, judged(ledger));
-  const found = judged(ledger, counted);
+export function outcomeOf(check: CheckState): CheckOutcome {
+  requireResult(check);
+  const counted = countedVariant(check, judged(check));
+  const found = judged(check, counted);
   const { entries, properties, verdict, grounds } = found;
-  const own = outcomeOn(ledger, counted, found);
+  const own = outcomeOn(check, counted, found);
   const { hasGivenUp, ...main } = own;
-  const ending = endingOf(ledger, own, found);
-  const isTimeUp = ending === 'interrupted' && ledger.options.signal?.aborted !== true;
+  const ending = endingOf(check, own, found);
+  const isTimeUp = ending === 'interrupted' && check.options.signal?.aborted !== true;
   const hasClimbed = ofKind(entries, 'fact').some(({ fact }) => fact.kind === 'climbed');
-  const isBeyond = hasClimbed && verdict !== 'violated' && ledger.options.eventsMax === undefined;
+  const isBeyond = hasClimbed && verdict !== 'violated' && check.options.eventsMax === undefined;
   return {
     ...main,
     ...exercisedIn(counted, main, found),
-    model: { ...main.model, properties: ledger.model.properties },
+    model: { ...main.model, properties: check.model.properties },
     ledger: entries,
     properties,
     isBounded:
-      !hasProofByZones(ledger) &&
-      (main.isBounded || hasOnlyGrids(ledger) || properties.some((one) => one.copiesMax)),
+      !hasProofByZones(check) &&
+      (main.isBounded || hasOnlyGrids(check) || properties.some((one) => one.copiesMax)),
     ending,
-    ...(isTimeUp && ledger.options.isTimeUp?.() === true && { isTimeUp }),
+    ...(isTimeUp && check.options.isTimeUp?.() === true && { isTimeUp }),
     ...(hasGivenUp && verdict !== 'violated' && { hasGivenUp }),
     traces: grounds.some(({ entry }) => isMaybeLonger(entry)) ? 'as found' : 'shortest',
-    doubts: doubtsOf(ledger, counted, own, found),
-    ...searchesOf(ledger, counted, found),
-    ...(isBeyond && ledger.stop === undefined && { climbed: ledger.fact('trend')!.highest }),
+    doubts: doubtsOf(check, counted, own, found),
+    ...searchesOf(check, counted, found),
+    ...(isBeyond && check.stop === undefined && { climbed: check.fact('trend')!.highest }),
     // If the reported counts come from an inner check with chosen budgets, keep that check's
     // `zones` and `aging`.
     ...(counted.timing !== 'budgets' && {
-      ...zonesOf(ledger, counted, found),
-      ...agingOf(ledger, counted, found),
+      ...zonesOf(check, counted, found),
+      ...agingOf(check, counted, found),
     }),
   };
 }
 
-function requireResult(ledger: CheckLedger): void {
-  const { error, oddDelay, stop, primary, violations } = ledger;
+function requireResult(check: CheckState): void {
+  const { error, oddDelay, stop, primary, violations } = check;
   const hasStopped =
     violations.length > 0 && primary.first?.state === 'finished' && primary.isViolated;
   if (error !== undefined && !hasStopped) throw error;
-  const zones = ledger.last('zones')?.first;
+  const zones = check.last('zones')?.first;
   // If a delay isn't a multiple of the tick, only the zone search, which needs no ticks, can give a
   // result. A pass within budgets isn't enough: random runs (the climb) would have to look beyond
   // the budgets, and they need ticks.
   const hasRun = violations.length > 0;
-  if (!oddDelay || (zones?.outcome && (hasRun || ledger.isFinal || (stop ?? zones.limit)))) return;
+  if (!oddDelay || (zones?.outcome && (hasRun || check.isFinal || (stop ?? zones.limit)))) return;
   const why = zones?.outcome?.zones!.why ?? zones?.status.unsuited ?? 'some properties need ticks';
   const problem = `${oddDelay.problem} A proof needs no tick, but ${why}.`;
   const extended = new FaultlineError(oddDelay.code, problem, oddDelay.fix);
@@ -120,19 +120,19 @@ function requireResult(ledger: CheckLedger): void {
  *
  * @param preferred - The variant whose entries win a tie.
  */
-function judged(ledger: CheckLedger, preferred?: Variant): Judged {
-  const { model, searches, stop, options } = ledger;
+function judged(check: CheckState, preferred?: Variant): Judged {
+  const { model, searches, stop, options } = check;
   const first = preferred?.searches.flatMap((one) => one.entries) ?? [];
-  const all = [...new Set([...first, ...ledger.entries])];
+  const all = [...new Set([...first, ...check.ledger])];
   // A violation that was found in whole ticks becomes a verdict unless a search with shorter ticks
   // has dismissed it. If the check has ended early, no shorter ticks were tried, so the violation
   // only counts if its property already has a counterexample or witness.
-  const isEarly = stop !== undefined || (!options.keepGoing && ledger.violations.length > 0);
+  const isEarly = stop !== undefined || (!options.keepGoing && check.violations.length > 0);
   const shown = ofKind(all, 'run').map(({ property }) => property);
   const confirmed = confirmationsOf(all).filter((one) => !isEarly || shown.includes(one.property));
   const entries = [...all, ...confirmed];
   const properties = resultsFrom(entries, model);
-  const isBounded = hasOnlyGrids(ledger);
+  const isBounded = hasOnlyGrids(check);
   const grounds = properties.flatMap(({ name, kind }) => {
     const { entry } = judge(entries, name, showsWitness(kind));
     if (entry?.kind !== 'run' && entry?.kind !== 'no run') return [];
@@ -154,8 +154,8 @@ function isMaybeLonger(entry: FoundRun | NoRun): boolean {
  * Whether zones have covered all runs. The limits of the search whose counts are reported then
  * don't matter.
  */
-function hasProofByZones(ledger: CheckLedger): boolean {
-  const outcome = ledger.last('zones')?.first?.outcome;
+function hasProofByZones(check: CheckState): boolean {
+  const outcome = check.last('zones')?.first?.outcome;
   return outcome?.isExplored === true && !outcome.isBounded;
 }
 
@@ -163,19 +163,19 @@ function hasProofByZones(ledger: CheckLedger): boolean {
  * Whether the model can act between two ticks or after the horizon, and no search has covered those
  * moments.
  */
-function hasOnlyGrids(ledger: CheckLedger): boolean {
-  const hasGrid = ledger.readsClock || missesMoments(ledger.model);
-  return hasGrid && !ledger.knows('all runs covered');
+function hasOnlyGrids(check: CheckState): boolean {
+  const hasGrid = check.readsClock || missesMoments(check.model);
+  return hasGrid && !check.knows('all runs covered');
 }
 
 /**
  * Whether the verdicts rest on budgets that Faultline has chosen: every property without a proof, a
  * counterexample or a witness was decided by a check with such budgets.
  */
-function restsOnBudgets(ledger: CheckLedger, { grounds, verdict }: Judged): boolean {
-  const budgets = ledger.last('budgets');
-  if (budgets?.outcomes[0] === undefined || ledger.isFinal || verdict === 'violated') return false;
-  if (verdict === 'unknown' && ledger.searches.some(({ outcome }) => outcome?.bound)) return false;
+function restsOnBudgets(check: CheckState, { grounds, verdict }: Judged): boolean {
+  const budgets = check.last('budgets');
+  if (budgets?.outcomes[0] === undefined || check.isFinal || verdict === 'violated') return false;
+  if (verdict === 'unknown' && check.searches.some(({ outcome }) => outcome?.bound)) return false;
   return grounds.every(
     ({ entry, from }) =>
       entry.kind === 'run' || isFullScope(entry.within) || from?.variant === budgets,
@@ -186,15 +186,15 @@ function restsOnBudgets(ledger: CheckLedger, { grounds, verdict }: Judged): bool
  * The variant whose numbers of states the check reports. Its searches must agree with the verdict,
  * and a search in ticks is preferred to the zone search.
  */
-function countedVariant(ledger: CheckLedger, found: Judged): Variant {
-  if (restsOnBudgets(ledger, found)) return ledger.last('budgets')!;
-  const best = bestInTicks(ledger, found);
-  const zones = ledger.last('zones');
+function countedVariant(check: CheckState, found: Judged): Variant {
+  if (restsOnBudgets(check, found)) return check.last('budgets')!;
+  const best = bestInTicks(check, found);
+  const zones = check.last('zones');
   if (zones === undefined || mainOf(zones) === undefined) return best!;
   if (best === undefined) return zones;
-  if (ledger.hasAllStates || ledger.options.ignored === 'error') return best;
+  if (check.hasAllStates || check.options.ignored === 'error') return best;
   const { verdict, grounds, entries } = found;
-  const aged = ledger.last('aging');
+  const aged = check.last('aging');
   const violated = [best, zones].find(({ isViolated }) => isViolated);
   if (verdict === 'violated' && violated) return violated;
   // If a search in ticks has visited all states, the check reports its numbers of states, even
@@ -207,15 +207,15 @@ function countedVariant(ledger: CheckLedger, found: Judged): Variant {
   return isTrusted && restsOnZones && verdict !== 'unknown' ? zones : best;
 }
 
-function bestInTicks(ledger: CheckLedger, { verdict, grounds }: Judged): Variant | undefined {
-  const { primary } = ledger;
-  const aged = ledger.last('aging');
+function bestInTicks(check: CheckState, { verdict, grounds }: Judged): Variant | undefined {
+  const { primary } = check;
+  const aged = check.last('aging');
   const decided = (one?: Variant) => (one?.isDecided ? one : undefined);
-  const lastOf = (direction: GridDirection) => ledger.gridsOf(direction).findLast(decided);
+  const lastOf = (direction: GridDirection) => check.gridsOf(direction).findLast(decided);
   const hasHorizon = grounds.some(({ from }) => from?.variant.model.time.horizon !== undefined);
   const inTicks = [
     aged && aged.isOver && !decided(aged) && !hasHorizon ? aged : undefined,
-    aged === undefined ? primary : ledger.options.agesFirst === true ? undefined : decided(primary),
+    aged === undefined ? primary : check.hasNamedSearch ? decided(primary) : undefined,
     ...[decided(aged), lastOf('longer grid'), primary, aged],
     ...[lastOf('older grid'), lastOf('finer grid')],
   ].filter((one): one is Variant => one !== undefined && mainOf(one) !== undefined);
@@ -225,7 +225,7 @@ function bestInTicks(ledger: CheckLedger, { verdict, grounds }: Judged): Variant
   const agrees = (one: Variant) =>
     verdict === 'violated'
       ? one.timing !== 'finer grid' && one.isViolated
-      : !one.isViolated || ledger.options.keepGoing === true;
+      : !one.isViolated || check.options.keepGoing === true;
   return inTicks.find(agrees) ?? inTicks[0];
 }
 
@@ -234,21 +234,21 @@ function mainOf(variant: Variant): CheckOutcome | undefined {
   const ended = variant.searches.filter(({ outcome }) => outcome !== undefined);
   const covered = variant.outcomes.find(({ covering }) => covering);
   const others = ended.filter(({ outcome }) => outcome !== covered);
-  const exact = others.filter(({ policy }) => policy.proves === 'all states');
+  const exact = others.filter(({ row }) => row.proves === 'all states');
   const finished = exact.filter(({ state, limit }) => state === 'finished' && limit === undefined);
   const properties = Object.values(variant.model.properties);
   const whole =
     finished.find((one) => one === variant.first) ??
     finished.findLast(
-      ({ outcome, policy }) => outcome!.isExplored && properties.every(policy.decides),
+      (one) => one.outcome!.isExplored && properties.every((property) => one.decides(property)),
     );
   if (whole !== undefined) return whole.outcome;
   const explored = [...exact, ...((covered ?? variant.isOver) ? others : [])].find(
     ({ outcome }) => outcome!.isExplored,
   )?.outcome;
   if (covered && explored) return withDeadlocksOf(covered, explored);
-  const explicit = exact.filter(({ policy }) => policy.stateCost !== undefined);
-  const cut = explicit.findLast(({ limit }) => limit === variant.ledger.stop) ?? explicit[0];
+  const explicit = exact.filter(({ row }) => row.stateCost !== undefined);
+  const cut = explicit.findLast(({ limit }) => limit === variant.check.stop) ?? explicit[0];
   return covered ?? explored ?? (finished[0] ?? cut ?? ended[0])?.outcome;
 }
 
@@ -275,28 +275,28 @@ function withDeadlocksOf(covered: CheckOutcome, other: CheckOutcome): CheckOutco
  * The outcome of the search that has come furthest on a variant, with the ending and the tables of
  * all its searches.
  */
-function outcomeOn(ledger: CheckLedger, variant: Variant, { grounds }: Judged): CheckOutcome {
+function outcomeOn(check: CheckState, variant: Variant, { grounds }: Judged): CheckOutcome {
   const main = mainOf(variant)!;
   const searches = variant.searches;
   if (variant.timing === 'zones') return main;
-  if (variant.timing === 'budgets') return withChosenBound(ledger, [], main);
+  if (variant.timing === 'budgets') return withChosenBound(check, [], main);
   // If a limit such as `statesMax` has ended the only search, the result's `ending` names that
   // limit, even if the search has found a liveness violation among the states so far.
   const hasOwnEnding = ({ state }: ScheduledSearch) =>
     state === 'finished' || isCutShort(main.ending);
   if (searches.length === 1 && searches.every(hasOwnEnding)) return main;
-  const limit = ledger.stop ?? variant.limit;
-  const isSettled = variant.isOver || ledger.isFinal;
+  const limit = check.stop ?? variant.limit;
+  const isSettled = variant.isOver || check.isFinal;
   const ending = isSettled ? settledEnding(variant, main) : (limit ?? 'statesMax');
   // Audit each property with the computed steps of the search that has decided it. Other searches
   // may never have evaluated the property, and so may not have recorded which data it reads.
-  const byTables = Map.groupBy(Object.keys(ledger.model.properties), (name) => {
+  const byTables = Map.groupBy(Object.keys(check.model.properties), (name) => {
     const { from } = grounds.find(({ entry }) => entry.property === name) ?? {};
     const steps = from?.variant === variant ? from.outcome?.knownSteps : undefined;
     return steps?.find(({ isExplored }) => isExplored) ?? main.knownSteps[0];
   });
   const tables = new Set([...main.knownSteps, ...byTables.keys()].filter((one) => !!one));
-  const explicit = searches.find(({ policy, outcome }) => policy.stateCost && outcome)?.outcome;
+  const explicit = searches.find(({ row, outcome }) => row.stateCost && outcome)?.outcome;
   const outcome = {
     ...main,
     ending,
@@ -305,7 +305,7 @@ function outcomeOn(ledger: CheckLedger, variant: Variant, { grounds }: Judged): 
     knownSteps: [...tables].map((one) => ({ ...one, properties: byTables.get(one) ?? [] })),
   };
   const hasBound = main.bound?.isChosen ?? (isCutShort(ending) && mayChooseBound(variant));
-  return hasBound ? withChosenBound(ledger, searches, outcome) : outcome;
+  return hasBound ? withChosenBound(check, searches, outcome) : outcome;
 }
 
 /**
@@ -313,10 +313,10 @@ function outcomeOn(ledger: CheckLedger, variant: Variant, { grounds }: Judged): 
  * otherwise `stopped`.
  */
 function settledEnding(variant: Variant, main: CheckOutcome): CheckOutcome['ending'] {
-  const { searches, ledger, isViolated, isOver } = variant;
+  const { searches, check, isViolated, isOver } = variant;
   const isFinished = searches.some((one) => one.outcome === main && one.state === 'finished');
   if (isFinished && !isCutShort(main.ending) && !main.covering) return main.ending;
-  return isOver && (ledger.options.keepGoing === true || !isViolated) ? 'complete' : 'stopped';
+  return isOver && (check.options.keepGoing === true || !isViolated) ? 'complete' : 'stopped';
 }
 
 /**
@@ -324,13 +324,13 @@ function settledEnding(variant: Variant, main: CheckOutcome): CheckOutcome['endi
  * which the check has covered all runs.
  */
 function confirmedGrowth(
-  ledger: CheckLedger,
+  check: CheckState,
   { budgets }: CheckOutcome['model'],
   bound: CheckOutcome['bound'],
 ): readonly Growth[] {
-  const growth = ledger.fact('growth')?.growth ?? (budgets && ledger.fact('growing list')?.growth);
+  const growth = check.fact('growth')?.growth ?? (budgets && check.fact('growing list')?.growth);
   const events = bound && bound.counts !== 'steps' && bound.max > 0 ? { events: bound.max } : {};
-  const limit = budgets === ledger.model.budgets ? events : { budgets: budgets! };
+  const limit = budgets === check.model.budgets ? events : { budgets: budgets! };
   return growth ? [growthOf(growth, limit)] : [];
 }
 
@@ -339,7 +339,7 @@ function confirmedGrowth(
  * adds the values that keep growing, and the highest bound that was fully searched.
  */
 function withChosenBound(
-  ledger: CheckLedger,
+  check: CheckState,
   searches: readonly ScheduledSearch[],
   outcome: CheckOutcome,
 ) {
@@ -347,8 +347,8 @@ function withChosenBound(
   // In a timed model, a bound on runs that Faultline has chosen only serves to find bugs, so the
   // result doesn't report that bound.
   const bound =
-    ledger.model.time.timeouts === 'timed' ? undefined : (completed?.bound ?? outcome.bound);
-  const main = confirmedGrowth(ledger, outcome.model, bound);
+    check.model.time.timeouts === 'timed' ? undefined : (completed?.bound ?? outcome.bound);
+  const main = confirmedGrowth(check, outcome.model, bound);
   const known =
     isCutShort(outcome.ending) || !completed
       ? outcome.growth
@@ -386,20 +386,20 @@ function exercisedIn(counted: Variant, main: CheckOutcome, { grounds }: Judged) 
  * The `ending` of the check's result. It is that of `main`, the search whose numbers of states are
  * reported, unless a limit has cut short another search that the verdicts needed.
  */
-function endingOf(ledger: CheckLedger, main: CheckOutcome, { entries, verdict }: Judged) {
+function endingOf(check: CheckState, main: CheckOutcome, { entries, verdict }: Judged) {
   const { ending, hasGivenUp } = main;
   if (verdict === 'violated') return hasGivenUp ? 'stopped' : ending;
   const limits = ofKind(entries, 'stopped').flatMap(({ by }) => (by === 'work' ? [] : by));
-  const lastStop = verdict === 'unknown' ? ledger.stop : undefined;
+  const lastStop = verdict === 'unknown' ? check.stop : undefined;
   const limit = limits.includes('interrupted') ? 'interrupted' : (limits[0] ?? lastStop);
   // The result's `ending` names a limit that has stopped a search, because that search might still
   // have found an error in a chart. It needn't if the verdict is known and another search has
   // covered all runs.
-  if (limit === undefined || (verdict !== 'unknown' && ledger.hasAllRuns)) return ending;
+  if (limit === undefined || (verdict !== 'unknown' && check.hasAllRuns)) return ending;
   return !isCutShort(ending) || limit === 'interrupted' ? limit : ending;
 }
 
-function doubtsOf(ledger: CheckLedger, counted: Variant, main: CheckOutcome, found: Judged) {
+function doubtsOf(check: CheckState, counted: Variant, main: CheckOutcome, found: Judged) {
   const { entries, properties, verdict, grounds } = found;
   const finer = grounds.find(
     ({ entry, from }) =>
@@ -409,9 +409,9 @@ function doubtsOf(ledger: CheckLedger, counted: Variant, main: CheckOutcome, fou
       ),
   )?.from!.variant.model.time.tick;
   const wrong = wrongProofsIn(entries);
-  const { tick: tickMs = 1 } = ledger.model.time;
+  const { tick: tickMs = 1 } = check.model.time;
   const isOpen = verdict === 'unknown' && counted.timing !== 'budgets';
-  const undecided = isOpen && undecidedDoubt(ledger, main);
+  const undecided = isOpen && undecidedDoubt(check, main);
   return [
     // Drop the warnings about unused budgets and about runs beyond a bound. An inner check takes
     // the budgets that Faultline has chosen for the user's, so these warnings would mislead. The
@@ -419,9 +419,9 @@ function doubtsOf(ledger: CheckLedger, counted: Variant, main: CheckOutcome, fou
     ...(main.doubts ?? []).filter(
       ({ kind }) => kind !== 'unused budgets' && kind !== 'beyond bound',
     ),
-    ...(undecided ? [undecided] : waitBeyondHorizon(ledger, found)),
-    ...transitionsBeyondBound(ledger, found),
-    ...unusedBudgets(ledger, main, found),
+    ...(undecided ? [undecided] : waitBeyondHorizon(check, found)),
+    ...transitionsBeyondBound(check, found),
+    ...unusedBudgets(check, main, found),
     ...(finer ? [{ kind: 'finer grid', tickMs, finerMs: finer } as const] : []),
     ...(wrong.length === 0
       ? []
@@ -433,7 +433,7 @@ function doubtsOf(ledger: CheckLedger, counted: Variant, main: CheckOutcome, fou
  * The warning about a delay that is longer than the time limit (the horizon) which the check
  * suggests to the user.
  */
-function waitBeyondHorizon({ model, reached }: CheckLedger, { properties }: Judged): Doubt[] {
+function waitBeyondHorizon({ model, reached }: CheckState, { properties }: Judged): Doubt[] {
   const wait = reached.longestWait;
   const isBeyond = ({ verdict, scope }: PropertyResult) =>
     verdict === 'unknown' &&
@@ -442,22 +442,22 @@ function waitBeyondHorizon({ model, reached }: CheckLedger, { properties }: Judg
 }
 
 /** The doubt about the transitions that only runs beyond the offered bound have taken. */
-function transitionsBeyondBound(ledger: CheckLedger, found: Judged): Doubt[] {
+function transitionsBeyondBound(check: CheckState, found: Judged): Doubt[] {
   const offered = found.grounds.find(
-    ({ entry }) => entry.kind === 'no run' && !isDeclared(entry.within, ledger.declaration.bounds),
+    ({ entry }) => entry.kind === 'no run' && !isDeclared(entry.within, check.declaration.bounds),
   )?.from;
   if (found.verdict !== 'unknown' || offered?.outcome === undefined) return [];
   const within = offered.fact('completed bound')?.reached ?? exercisedTransitions(offered.outcome);
-  const names = within.size === 0 ? [] : [...ledger.reached.transitions.difference(within)];
+  const names = within.size === 0 ? [] : [...check.reached.transitions.difference(within)];
   return names.length === 0 ? [] : [{ kind: 'beyond bound', names }];
 }
 
 /** The doubt about the user's budgets that have cut off no run of a complete search. */
-function unusedBudgets(ledger: CheckLedger, main: CheckOutcome, { verdict }: Judged): Doubt[] {
-  const { protocol, parameters } = ledger.model;
+function unusedBudgets(check: CheckState, main: CheckOutcome, { verdict }: Judged): Doubt[] {
+  const { protocol, parameters } = check.model;
   if (verdict === 'violated' || !main.isExplored || main.bound !== undefined) return [];
   const limiting = limitingBudgets(main.model);
-  const names = [protocol.budgetsFor?.(parameters), ledger.options.budgets]
+  const names = [protocol.budgetsFor?.(parameters), check.options.budgets]
     .flatMap((budgets) => listBudgets(budgets))
     .filter((one) => budgetFor(limiting, one) === Infinity)
     .map(({ role, name }) => `${role}.${name}`);
@@ -468,45 +468,45 @@ function unusedBudgets(ledger: CheckLedger, main: CheckOutcome, { verdict }: Jud
  * The warning that says why the zone search has failed, for a model that is also too large for a
  * search in ticks. It replaces the advice to raise a bound or the time limit, which wouldn't help.
  */
-function undecidedDoubt(ledger: CheckLedger, main: CheckOutcome) {
-  const zones = ledger.last('zones')?.first;
+function undecidedDoubt(check: CheckState, main: CheckOutcome) {
+  const zones = check.last('zones')?.first;
   const { zones: { why } = {}, hindrance } = zones?.outcome ?? {};
-  const isCut = ledger.variants.some(({ limit, isOver }) => limit && !isOver);
+  const isCut = check.variants.some(({ limit, isOver }) => limit && !isOver);
   const isHeldBack = zones?.fact('no proof by zones')?.isBoundTheCause === true;
-  if (why === undefined || ledger.stop || isCut || isHeldBack) return undefined;
+  if (why === undefined || check.stop || isCut || isHeldBack) return undefined;
   // The model counts as too large for a search in ticks if the search for all time (aging) or the
   // search up to a time limit (the horizon) has given up.
   const hasGivenUp = (one: Variant | undefined) => one && !one.whyUnsearchable && !one.isOver;
-  const aged = ledger.last('aging');
+  const aged = check.last('aging');
   const isTooLarge =
-    ledger.reached.hasRealDurations || (aged && [aged, ledger.primary].some(hasGivenUp));
+    check.reached.hasRealDurations || (aged && [aged, check.primary].some(hasGivenUp));
   const doubt: Doubt = { kind: 'undecided', why, hindrance };
-  return isTooLarge && (main.hasGivenUp ?? ledger.outlastsHorizon) ? doubt : undefined;
+  return isTooLarge && (main.hasGivenUp ?? check.outlastsHorizon) ? doubt : undefined;
 }
 
 /**
  * The field `searches` of the result: what each search has done. It is left out if one search has
  * done all that matters, and neither random runs, zones nor chosen budgets have decided a property.
  */
-function searchesOf(ledger: CheckLedger, counted: Variant, { grounds }: Judged) {
+function searchesOf(check: CheckState, counted: Variant, { grounds }: Judged) {
   const isApart = counted.timing === 'zones' || counted.timing === 'budgets';
-  const own = isApart ? ledger.searches : counted.searches;
+  const own = isApart ? check.searches : counted.searches;
   const [first] = own;
-  const isBrief = first!.knows('unbounded messages') && first!.work < workLimits.plain.alone;
+  const isBrief = first!.knows('unbounded messages') && first!.work < workLimits.look;
   const isFinished = first!.state === 'finished' && first!.limit === undefined;
-  const standsAlone = own.length === 1 || (isFinished && (counted.wantsPlainResult || isBrief));
+  const standsAlone = own.length === 1 || (isFinished && isBrief);
   const isHelped = grounds.some(
-    ({ from }) => from?.policy.proves === 'nothing' || from?.name === 'budgets',
+    ({ from }) => from?.row.proves === 'nothing' || from?.name === 'budgets',
   );
   if (standsAlone && !isApart && !isHelped) return {};
-  const climbs = ledger.searches.filter(
+  const climbs = check.searches.filter(
     ({ entries, name }) => name === 'climb' && entries.length > 0,
   );
   const tried = [...own, ...climbs, ...grounds.flatMap(({ from }) => from ?? [])];
   const reports = searchNames.flatMap((name): SearchReport | [] => {
     const named = tried.filter((one) => one.name === name);
     const states = Math.max(
-      statesInBudgets(ledger, name),
+      statesInBudgets(check, name),
       ...named.map(({ status }) => status.states),
     );
     const { refusal, status: { unsuited } = {} } = named.at(-1) ?? {};
@@ -528,8 +528,8 @@ function searchesOf(ledger: CheckLedger, counted: Variant, { grounds }: Judged) 
  * The number of states that the named search has found within the highest budgets that the check
  * has chosen.
  */
-function statesInBudgets(ledger: CheckLedger, name: SearchName): number {
-  const outcome: CheckOutcome | undefined = ledger.last('budgets')?.outcomes[0];
+function statesInBudgets(check: CheckState, name: SearchName): number {
+  const outcome: CheckOutcome | undefined = check.last('budgets')?.outcomes[0];
   const { searches = [{ name: 'plain', states: outcome?.distinctStates ?? 0 }] } = outcome ?? {};
   return searches.find((one) => one.name === name)?.states ?? 0;
 }
@@ -538,10 +538,10 @@ function statesInBudgets(ledger: CheckLedger, name: SearchName): number {
  * The fields `zones` and `hindrance` of the result. They are left out if a search in ticks has
  * covered all runs.
  */
-function zonesOf(ledger: CheckLedger, counted: Variant, { entries }: Judged) {
-  const { zones, hindrance } = ledger.last('zones')?.first?.outcome ?? {};
+function zonesOf(check: CheckState, counted: Variant, { entries }: Judged) {
+  const { zones, hindrance } = check.last('zones')?.first?.outcome ?? {};
   const isNeedless =
-    counted.timing !== 'zones' && ledger.hasAllStates && !missesMoments(ledger.model);
+    counted.timing !== 'zones' && check.hasAllStates && !missesMoments(check.model);
   if (zones === undefined || isNeedless) return {};
   const isWrong = wrongProofsIn(entries).some(({ by }) => by === 'zones');
   return { zones: { ...zones, ...(isWrong && { proved: [] }) }, ...(hindrance && { hindrance }) };
@@ -551,8 +551,8 @@ function zonesOf(ledger: CheckLedger, counted: Variant, { entries }: Judged) {
  * The field `aging` of the result: what is known about all time. Only a model that reads the clock
  * has it.
  */
-function agingOf(ledger: CheckLedger, counted: Variant, found: Judged): { aging?: AgingResult } {
-  const aged = ledger.last('aging');
+function agingOf(check: CheckState, counted: Variant, found: Judged): { aging?: AgingResult } {
+  const aged = check.last('aging');
   if (aged === undefined || (counted === aged && !aged.isDecided)) return {};
   const { exactAgeMs, exactGapMs } = aged.model.clocks!.ages!;
   const counts = { states: mainOf(aged)?.distinctStates ?? 0, exactAgeMs, exactGapMs };
@@ -561,9 +561,9 @@ function agingOf(ledger: CheckLedger, counted: Variant, found: Judged): { aging?
     properties.length > 0 && properties.every(({ scope }) => scope && isFullScope(scope));
   if (aged.isDecided || isProved || counted.model.time.horizon === undefined)
     return { aging: { ...counts, verdict } };
-  const why = whyNotAged(ledger, aged);
+  const why = whyNotAged(check, aged);
   if (why === undefined && verdict === 'violated') return {};
-  const longest = ledger.gridsOf('longer grid').findLast((one) => one.isDecided);
+  const longest = check.gridsOf('longer grid').findLast((one) => one.isDecided);
   const horizon = (longest ?? counted).model.time.horizon!;
   const reason = why ?? 'the search for all time has too many states';
   return { aging: { ...counts, verdict: 'unknown', why: reason, horizon } };
@@ -573,8 +573,8 @@ function agingOf(ledger: CheckLedger, counted: Variant, found: Judged): { aging?
  * Why aging hasn't decided a model for all time, as a clause such as "the search for all time was
  * interrupted".
  */
-function whyNotAged(ledger: CheckLedger, aged: Variant): string | undefined {
-  const growth = ledger.fact('growth')?.growth;
+function whyNotAged(check: CheckState, aged: Variant): string | undefined {
+  const growth = check.fact('growth')?.growth;
   const { limit } = aged;
   const open = ofKind(aged.scopes, 'undecided').find(({ within }) => within.copies);
   if (aged.whyUnsearchable !== undefined) return aged.whyUnsearchable;

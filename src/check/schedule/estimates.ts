@@ -4,9 +4,9 @@
  * choices.
  */
 import { isCoverable } from '../../engine/system/unbounded-messages.ts';
-import type { ScheduledSearch } from './search-policy.ts';
+import { mayProve, type ScheduledSearch } from './scheduled-search.ts';
 import type { Variant } from './variant.ts';
-import { workLimits } from './work-limits.ts';
+import { workLimits } from './table.ts';
 
 /**
  * A model with more states than this is too large for the plain search, which would take minutes
@@ -18,14 +18,10 @@ const plainStatesMax = 50_000_000;
  * same work. The factor is high, because its last states cost most.
  */
 const symbolicLeadFactor = 8;
-/**
- * A search that has just started gets nearly all the work for a while. For the symbolic search,
- * that time is extended if it finds this many times the states of the plain search for the same
- * work.
- */
+/** The symbolic search gets a longer trial if it finds this many times the states for its work. */
 const symbolicTrialFactor = 2;
 /**
- * In a finite model, a covering search that has done more than `workLimits.long` is only favored
+ * In a finite model, a covering search that has done more than `workLimits.offer` is only favored
  * while its work is less than this fraction of all work on its variant.
  */
 const coveringFraction = 0.25;
@@ -36,28 +32,24 @@ const coveringFraction = 0.25;
 const sameSizeFraction = 0.9;
 /**
  * A search counts as likely to finish if it is expected to need less than this many times its work
- * so far, or this many times `workLimits.long` if that is more.
+ * so far, or this many times `workLimits.offer` if that is more.
  */
 const hopefulFactor = 10;
-/** The memory to assume if the caller has set no limit: 32 GiB. */
-const defaultBytesMax = 2 ** 35;
 
 /**
  * Whether a search is the likeliest of its variant to decide the open properties. It assumes that
  * no process's data keeps growing.
  */
 export function isAhead(search: ScheduledSearch): boolean {
-  const { variant, policy } = search;
+  const { variant, row } = search;
   const { running } = variant;
-  const symbolic = running.find((one) => one.policy.stores === 'sets of states');
+  const symbolic = running.find((one) => one.row.stores === 'sets of states');
   // If the symbolic search has found all states, it only has to decide the properties, so it alone
-  // counts as likely to give the result. This rule changes the schedule of
-  // `check three-phase-commit --size full --json --search auto`.
+  // counts as likely to give the result.
   if (symbolic?.status.hasVerdicts === true) return search === symbolic;
   // If there are too many messages in flight to store each copy, only the covering or the bounded
-  // search is likely to give the result. This rule changes the schedule of
-  // `check model-tests/designs/retries/slots.ts`.
-  if (favorsCovering(variant)) return policy.stores === 'any number of copies';
+  // search is likely to give the result.
+  if (favorsCovering(variant)) return row.stores === 'any number of copies';
   const deepest = deepestOf(running.filter(decidesAllOpen));
   // If the symbolic search is far faster than the plain search, the symbolic search is ahead. The
   // deepest search that merges states, as by symmetry, also counts as ahead: each of its states
@@ -67,26 +59,14 @@ export function isAhead(search: ScheduledSearch): boolean {
   return search === (deepest ?? symbolic ?? search);
 }
 
-function decidesAllOpen({ variant, policy }: ScheduledSearch): boolean {
-  return !variant.hasOpen((property) => !policy.decides(property));
+/** Whether a search can decide all the properties that its variant has yet to decide. */
+export function decidesAllOpen(search: ScheduledSearch): boolean {
+  return !search.variant.hasOpen((property) => !search.decides(property));
 }
 
-/**
- * Whether a new prover is still in its trial, in which it gets nearly all the work to show how fast
- * it is.
- */
-export function isOnTrial(search: ScheduledSearch): boolean {
-  const { policy, work, variant } = search;
-  if (search === variant.first || policy.proves !== 'all states') return false;
-  const isExtended = policy.stores === 'sets of states' && leadsBy(symbolicTrialFactor, search);
-  // A search that has just started gets nearly all turns until it has done a fixed amount of work
-  // (its trial). The symbolic search gets a longer trial if it is far ahead.
-  if (work >= (isExtended ? symbolicLeadFactor : 1) * workLimits.provers.trial) return false;
-  // If ever more messages can be in flight, a search that stores each copy can't finish. So it
-  // doesn't get the extra work with which a new prover shows how fast it is. This rule changes the
-  // schedule of `check model-tests/designs/retries/slots.ts`.
-  if (hasUnboundedCopies(variant)) return policy.stores === 'any number of copies';
-  return decidesAllOpen(search);
+/** Whether a search that stores sets of states finds these much faster than the plain search. */
+export function isFarAhead(search: ScheduledSearch): boolean {
+  return search.row.stores === 'sets of states' && leadsBy(symbolicTrialFactor, search);
 }
 
 /**
@@ -103,7 +83,7 @@ function leadsBy(factor: number, { status, work, variant: { first } }: Scheduled
  * search, so they are only favored once the plain search can't finish.
  */
 function favorsCovering(variant: Variant): boolean {
-  const covering = variant.running.find(({ policy }) => policy.stores === 'any number of copies');
+  const covering = variant.running.find(({ row }) => row.stores === 'any number of copies');
   if (covering === undefined) return false;
   if (hasUnboundedCopies(variant)) return true;
   // In a finite model, the covering search may have as many states as the other searches. So it is
@@ -113,7 +93,7 @@ function favorsCovering(variant: Variant): boolean {
     covering.knows('unbounded messages') &&
     !variant.hasOpen((property) => !isCoverable(property)) &&
     statesMinOf(variant) > plainStatesMax &&
-    covering.work < Math.max(workLimits.long, coveringFraction * variant.work)
+    covering.work < Math.max(workLimits.offer, coveringFraction * variant.work)
   );
 }
 
@@ -126,29 +106,28 @@ function statesMinOf({ searches }: Variant): number {
  * Whether ever more messages that are not obsolete can be in flight, so that no search can store
  * every state.
  */
-export function hasUnboundedCopies({ model, searches, ledger }: Variant): boolean {
-  // Copies of a message can only be counted if the network keeps no order. This rule changes the
-  // schedule of `check model-tests/designs/retries/raft-two-terms.ts --fixed`.
+export function hasUnboundedCopies({ model, searches, check }: Variant): boolean {
+  // Copies of a message can only be counted if the network keeps no order.
   if (model.network.order !== 'unordered') return false;
   // If stored times age, trust the random runs (the climb) when they have seen ever more messages
   // in flight. Messages with timestamps all differ, so no other search would notice a loop that
   // adds copies of one message.
-  if (model.clocks?.ages !== undefined && ledger.fact('growth')?.growth.isOfMessages === true)
+  if (model.clocks?.ages !== undefined && check.fact('growth')?.growth.isOfMessages === true)
     return true;
   // Prefer the search that drops obsolete messages as the judge of whether messages pile up. The
   // plain search keeps such messages, and so may see endless growth that dropping them removes.
-  const reduced = searches.find(({ policy }) => policy.stateCost && policy.dropsObsolete);
+  const reduced = searches.find(({ row }) => row.stateCost && row.dropsObsolete);
   const smallest = reduced && !reduced.knows('no obsolete messages') ? reduced : searches[0]!;
-  const covering = searches.filter(({ policy }) => policy.stores === 'any number of copies');
+  const covering = searches.filter(({ row }) => row.stores === 'any number of copies');
   return [smallest, ...covering].some((search) => search.knows('unbounded messages'));
 }
 
 /** Of some searches, the breadth-first search that gets deepest for the same work. */
 export function deepestOf(searches: readonly ScheduledSearch[]): ScheduledSearch | undefined {
-  const [first, ...others] = searches.filter(({ policy }) => policy.stateCost !== undefined);
+  const [first, ...others] = searches.filter(({ row }) => row.stateCost !== undefined);
   return others.reduce((best, other) => {
     const [bestStates, states] = statesAtSameDepth(best!, other);
-    return states * other.policy.stateCost! < bestStates * best!.policy.stateCost! ? other : best;
+    return states * other.row.stateCost! < bestStates * best!.row.stateCost! ? other : best;
   }, first);
 }
 
@@ -196,7 +175,7 @@ export function workAtEnd({ progress: { distinct, remaining }, work }: Scheduled
  * need.
  */
 export function isHalfDone(search: ScheduledSearch): boolean {
-  if (search.policy.stateCost === undefined) return false;
+  if (search.row.stateCost === undefined) return false;
   return search.status.hasVerdicts === true || workAtEnd(search) < 2 * search.work;
 }
 
@@ -206,24 +185,42 @@ export function isHalfDone(search: ScheduledSearch): boolean {
  * has verdicts, or hasn't run for long.
  */
 export function isEndInSight(variant: Variant): boolean {
-  const ahead = variant.running.filter((one) => one.policy.proves !== 'nothing' && isAhead(one));
+  const ahead = variant.running.filter((one) => one.row.proves !== 'nothing' && isAhead(one));
   return ahead.some((search) =>
-    search.policy.stateCost === undefined
-      ? search.status.hasVerdicts === true || variant.work < workLimits.provers.hopeful
-      : workAtEnd(search) < hopefulFactor * Math.max(search.work, workLimits.long),
+    search.row.stateCost === undefined
+      ? search.status.hasVerdicts === true || variant.work < workLimits.prove
+      : workAtEnd(search) < hopefulFactor * Math.max(search.work, workLimits.offer),
   );
 }
 
 /**
- * Whether a plain search may visit all states. False if they are proved to be infinitely many, or
- * too many for the memory.
+ * Whether a prover should give up, because all searches that store single states have ended and it
+ * has done many times their work. With little memory, it could otherwise take arbitrarily long.
  */
-export function canVisitAll(search: ScheduledSearch): boolean {
-  const bytes = (search.fact('levels')?.stateBytes ?? 0) * statesMinOf(search.variant);
-  return !search.knows('unbounded messages') && bytes <= bytesMaxOf(search.variant);
+export function isOverdue({ variant, work }: ScheduledSearch): boolean {
+  const explicit = variant.searches.filter(({ row }) => row.stateCost);
+  const theirWork = explicit.reduce((sum, search) => sum + search.work, 0);
+  return !explicit.some(mayProve) && work > hopefulFactor * Math.max(theirWork, workLimits.offer);
 }
 
-/** The memory that the searches of a variant may use. */
-export function bytesMaxOf({ options }: Variant): number {
-  return options.bytesMax ?? defaultBytesMax;
+/**
+ * The work that a breadth-first search will have done when it reaches `depth`, if its states keep
+ * growing by the same factor per depth as they last did.
+ */
+export function workToDepth(search: ScheduledSearch, depth: number): number {
+  if (depth === Infinity) return Infinity;
+  const levels = levelsOf(search);
+  const perLevel = Math.max(1, levels.at(-1) ?? 1) / Math.max(1, levels.at(-2) ?? 1);
+  return search.work * perLevel ** Math.max(0, depth - levels.length);
+}
+
+/**
+ * The least work that a breadth-first search will have done when a delay has passed. Each tick adds
+ * a depth, with at least as many states as the last one.
+ */
+export function workToOutlastDelay(search: ScheduledSearch, ticks: number): number {
+  const levels = levelsOf(search);
+  const statesPerTick = (levels.at(-1) ?? 0) - (levels.at(-2) ?? 0);
+  const statesLeft = Math.max(0, ticks - levels.length) * statesPerTick;
+  return search.work * (1 + statesLeft / Math.max(1, search.status.states));
 }

@@ -7,9 +7,9 @@ import { growthUntil } from '../../searches/growth.ts';
 import type { SlicedSearch } from '../../searches/sliced-search.ts';
 import { largestParts } from '../../searches/value-counts.ts';
 import { aids } from '../aids.ts';
-import type { CheckLedger } from './check-ledger.ts';
+import type { CheckState } from './check-state.ts';
 import { deepestOf } from './estimates.ts';
-import { isBackgroundSampling, type ScheduledSearch } from './search-policy.ts';
+import { isBackgroundSampling, type ScheduledSearch } from './scheduled-search.ts';
 
 /**
  * `onGrowth` is first called at `firstStates` states, and again whenever their number has grown by
@@ -19,7 +19,7 @@ const growthHints = { firstStates: 10_000, factor: 1.5 };
 
 /** Calls `onProgress`, `onLargest` and `onGrowth` of a check's options. */
 export class ProgressReporter {
-  readonly #ledger: CheckLedger;
+  readonly #check: CheckState;
   readonly #started: ReadonlyMap<ScheduledSearch, SlicedSearch>;
   #nextHintStates = growthHints.firstStates;
   #shown: CheckProgress | undefined;
@@ -28,8 +28,8 @@ export class ProgressReporter {
    * @param started - The searches that have states in memory. The schedule keeps this map up to
    *   date.
    */
-  constructor(ledger: CheckLedger, started: ReadonlyMap<ScheduledSearch, SlicedSearch>) {
-    this.#ledger = ledger;
+  constructor(check: CheckState, started: ReadonlyMap<ScheduledSearch, SlicedSearch>) {
+    this.#check = check;
     this.#started = started;
   }
 
@@ -38,7 +38,7 @@ export class ProgressReporter {
    * slice.
    */
   report(search: ScheduledSearch, sliced: SlicedSearch): void {
-    const { options, primary } = this.#ledger;
+    const { options, primary } = this.#check;
     const { onProgress } = options;
     const isSkipped = options.reportsWholeSlices === true && sliced.isInSlice === true;
     if (onProgress !== undefined && !isSkipped) {
@@ -52,7 +52,7 @@ export class ProgressReporter {
   }
 
   #progressOf({ name, variant }: ScheduledSearch, sliced: SlicedSearch): CheckProgress {
-    const isInfinite = this.#ledger.knows('growth') || this.#ledger.knows('completed budgets');
+    const isInfinite = this.#check.knows('growth') || this.#check.knows('completed budgets');
     const source = { search: name, timing: variant.timing };
     return {
       ...source,
@@ -63,15 +63,15 @@ export class ProgressReporter {
   }
 
   #offerHints(): void {
-    const ledger = this.#ledger;
-    const { onGrowth, onLargest } = ledger.options;
+    const check = this.#check;
+    const { onGrowth, onLargest } = check.options;
     if (onGrowth === undefined && onLargest === undefined) return;
-    const deepest = deepestOf(ledger.primary.running);
+    const deepest = deepestOf(check.primary.running);
     const run = deepest && this.#started.get(deepest)?.run;
     if (run === undefined) return;
     const { stateSlots } = run.system;
     const { store, ending } = run.search;
-    if (ending === undefined && !ledger.knows('growth'))
+    if (ending === undefined && !check.knows('growth'))
       onLargest?.(() => largestParts(stateSlots));
     if (store.count < this.#nextHintStates) return;
     this.#nextHintStates = growthHints.factor * store.count;

@@ -22,7 +22,7 @@ import type { Ledger, LedgerEntry } from '../../searches/ledger-entry.ts';
 import { outcomeInRealTime } from '../../searches/aging/adapter.ts';
 import { withoutBudgets } from '../../protocol/budgets.ts';
 import { deepestOf } from './estimates.ts';
-import { mayProve, type ScheduledSearch } from './search-policy.ts';
+import { mayProve, type ScheduledSearch } from './scheduled-search.ts';
 import type { Variant } from './variant.ts';
 
 /**
@@ -56,7 +56,7 @@ export function addTraces(search: ScheduledSearch, sliced: SlicedSearch): void {
  * still decide it.
  */
 export function addOutcome(search: ScheduledSearch, found: SearchOutcome): void {
-  const { variant, policy, name } = search;
+  const { variant, row, name } = search;
   const outcome = outcomeInRealTime(variant.model, found);
   const open = variant.open;
   const scopes = variant.scopes;
@@ -76,11 +76,11 @@ export function addOutcome(search: ScheduledSearch, found: SearchOutcome): void 
     // so that the property stays open. Other searches look further for a goal beyond the
     // constraint.
     const isTooMany =
-      policy.stores === 'sets of states' &&
+      row.stores === 'sets of states' &&
       hasTrait(property, 'needsGoalSearch') &&
       !entry.notes?.cutOff;
     const isDue = outcome.ending === 'complete' && open.includes(entry.property);
-    return isDue && policy.decides(property) && !isTooMany;
+    return isDue && search.decides(property) && !isTooMany;
   };
   const entries =
     outcome.ledger ??
@@ -98,13 +98,13 @@ export function addOutcome(search: ScheduledSearch, found: SearchOutcome): void 
  * nothing about that model.
  */
 function restated(
-  { variant, policy }: ScheduledSearch,
+  { variant, row }: ScheduledSearch,
   found: LedgerEntry,
   outcome?: SearchOutcome,
 ): Ledger {
-  const { model, timing, options, ledger } = variant;
+  const { model, timing, options, check } = variant;
   let entry = found;
-  if (entry.kind === 'run' && policy.dropsObsolete === true) {
+  if (entry.kind === 'run' && row.dropsObsolete === true) {
     const isOfDeadlock = hasTrait(model.properties[entry.property], 'readsDeadlocks');
     entry = { ...entry, isShortest: entry.isShortest && !isOfDeadlock };
   }
@@ -120,7 +120,7 @@ function restated(
   // if it comes from the zone search, which covers every moment, or if the user has declared a time
   // limit, and so asks only about the whole ticks up to that limit.
   if (timing === 'zones') return [entry];
-  if (ledger.model.time.horizon !== undefined) return [atHorizon(entry, model)];
+  if (check.model.time.horizon !== undefined) return [atHorizon(entry, model)];
   return onOwnGrid(variant, entry, outcome);
 }
 
@@ -167,19 +167,18 @@ function isAtEnd(table: ProcessTable): boolean {
  * Whether the result may have to report the numbers of states of a search that hasn't finished. Of
  * several such searches, the one that has got deepest is reported.
  */
-export function needsCounts(search: ScheduledSearch): boolean {
-  const { variant, policy } = search;
-  const { ledger } = variant;
-  const isProved = ledger.isFinal && ledger.knows('all runs covered');
-  if (policy.stateCost === undefined || isProved || ledger.oddDelay) return false;
-  const [plain, ...others] = variant.searches;
+export function mayBeReported(search: ScheduledSearch): boolean {
+  const { variant, row } = search;
+  const { check } = variant;
+  const isProved = check.isFinal && check.knows('all runs covered');
+  if (row.stateCost === undefined || isProved || check.oddDelay) return false;
+  const others = variant.searches.slice(1);
   if (others.length === 0) return true;
   // If another search has visited all states, the result reports that search's counts, so this one
   // isn't needed. The covering search is an exception, because it doesn't show which values keep
   // growing.
   if (variant.isExplored && !others.some(({ outcome }) => outcome?.covering)) return false;
-  if (variant.wantsPlainResult && plain!.state === 'running') return search === plain;
-  const hasCounts = others.some((one) => one.outcome && one.policy.stateCost !== undefined);
+  const hasCounts = others.some((one) => one.outcome && one.row.stateCost !== undefined);
   return !hasCounts && search === deepestOf(variant.running);
 }
 
@@ -188,7 +187,7 @@ export function needsCounts(search: ScheduledSearch): boolean {
  * search then has to start, even if it only visits the initial states.
  */
 export function isLastSourceOfCounts(search: ScheduledSearch): boolean {
-  const { searches } = search.variant.ledger;
+  const { searches } = search.variant.check;
   const isOtherPlain = (one: ScheduledSearch) =>
     one !== search && one.state === 'running' && one.name === 'plain';
   return searches.every(({ outcome }) => outcome === undefined) && !searches.some(isOtherPlain);
@@ -199,7 +198,7 @@ export function isLastSourceOfCounts(search: ScheduledSearch): boolean {
  * has ended at `statesMax` keeps its states, since memory wasn't short.
  */
 export function freeStates(variant: Variant): void {
-  if (!variant.searches.some(mayProve) || variant.ledger.isFinal || variant.isOver) return;
+  if (!variant.searches.some(mayProve) || variant.check.isFinal || variant.isOver) return;
   for (const search of variant.searches) {
     const { outcome } = search;
     if (outcome?.run === undefined || outcome.ending === 'statesMax') continue;

@@ -10,8 +10,8 @@ import { expectHolds } from '../../testing/expect-holds.ts';
 import { runSchedule } from './schedule.ts';
 import { runCheck } from '../plan.ts';
 import { check, checkSync } from '../check.ts';
-import { portablePolicies } from './portable-policies.ts';
-import { only } from './some-policies.fixture.ts';
+import { portableStarts } from './portable-starts.ts';
+import { only } from './some-searches.fixture.ts';
 import type { SearchName } from '../../searches/outcome.ts';
 import type { AsyncCheckOptions, CheckOptions } from '../../searches/options.ts';
 import type { CheckResult } from '../result.ts';
@@ -292,7 +292,7 @@ function checkInTurns(
   const options = { ...given, search: 'auto' } as const;
   const settings = {
     scale,
-    ...(names ? only(names) : { policies: () => portablePolicies }),
+    ...(names ? only(names) : { starts: portableStarts }),
   };
   return runCheck(model, options, { search: () => runSchedule(model, options, settings) });
 }

@@ -1,7 +1,6 @@
 /**
  * The loop of every check: it lets the searches take turns until the verdicts are final. It only
- * gives out work and memory, and knows no search by its name. When a search is due, which share it
- * gets and when it ends is in the search's file in `policies/`.
+ * gives out work and memory. `table.ts` says which searches run, and `shares.ts` for how long.
  */
 import { FaultlineError } from '../../base/errors.ts';
 import { SharedSteps } from '../../engine/system/shared-steps.ts';
@@ -15,35 +14,29 @@ import { workOf } from '../../searches/work.ts';
 import { withDeclaredBounds } from '../declared-bounds.ts';
 import type { CheckOutcome } from '../result.ts';
 import { perform, wait, type Waiting } from '../maybe-async.ts';
-import { CheckLedger } from './check-ledger.ts';
+import { CheckState } from './check-state.ts';
 import { outcomeOf } from './check-outcome.ts';
-import { firstVariant, variantsAfter } from './create-variants.ts';
-import { isSettled } from './giving-up.ts';
-import { PolicyTable } from './policy-table.ts';
+import { firstVariant, ownVariant, sharedVariants, variantsAfter } from './create-variants.ts';
 import { bytesOfSearches, ProgressReporter } from './progress-reporter.ts';
 import {
   addOutcome,
   addTraces,
   freeStates,
   isLastSourceOfCounts,
-  needsCounts,
+  mayBeReported,
 } from './record-findings.ts';
-import type { SchedulerSettings } from './scheduler-settings.ts';
-import {
-  isBackgroundSampling,
-  mayProve,
-  ScheduledSearch,
-  type SearchPolicy,
-  type WorkShare,
-} from './search-policy.ts';
+import { isBackgroundSampling, mayProve, ScheduledSearch } from './scheduled-search.ts';
+import type { SchedulerSettings, Start } from './scheduler-settings.ts';
+import { exceedsCallersWork, isDue, isUsefulOn, shareOf } from './shares.ts';
+import { startPlain } from './start-plain.ts';
+import { rowIds, searchTable, workLimits, type RowId } from './table.ts';
 import type { Variant } from './variant.ts';
-import { workLimits } from './work-limits.ts';
 
 /**
  * Lets the searches take turns until the verdicts are final, or until a limit or the caller stops
  * them.
  *
- * @returns A promise only if it has had to wait, for `options.pause` or for `settings.policies`.
+ * @returns A promise only if it has had to wait, for `options.pause` or for `settings.starts`.
  * @throws SpecError for an error in a chart or a property.
  */
 export function runSchedule(
@@ -65,22 +58,20 @@ const sharedBytesFraction = 0.7;
  * load of the machine.
  */
 export class Scheduler {
-  readonly ledger: CheckLedger;
+  readonly check: CheckState;
   /** The running searches that have had a turn, each with the object that does its work. */
   readonly #started = new Map<ScheduledSearch, SlicedSearch>();
   /**
    * For each running search, the work that its share has earned minus the work that it has done.
    */
   readonly #credits = new Map<ScheduledSearch, number>();
-  readonly #table: PolicyTable;
   readonly #reporter: ProgressReporter;
 
   constructor(model: Model, given: AsyncCheckOptions, settings: SchedulerSettings) {
     const options = withDeclaredBounds(model, given);
-    this.#table = new PolicyTable(settings);
-    this.ledger = new CheckLedger(withBudgets(model, options.budgets), options, settings);
-    this.ledger.variants.push(firstVariant(this.ledger));
-    this.#reporter = new ProgressReporter(this.ledger, this.#started);
+    this.check = new CheckState(withBudgets(model, options.budgets), options, settings);
+    this.check.variants.push(firstVariant(this.check));
+    this.#reporter = new ProgressReporter(this.check, this.#started);
   }
 
   /**
@@ -93,13 +84,13 @@ export class Scheduler {
 
   /** Runs the check, with a pause after each slice. */
   *run(): Waiting<CheckOutcome> {
-    const { ledger } = this;
+    const { check } = this;
     try {
       for (;;) {
         this.#noteInterrupt();
-        const hasBegun = ledger.searches.length > 0 || ledger.readsClock;
-        if (hasBegun && !ledger.isFinal) yield* this.#table.load(ledger);
-        this.#askPolicies();
+        const hasBegun = check.searches.length > 0 || check.readsClock;
+        if (hasBegun && !check.isFinal) yield* this.#loadSearches();
+        this.#consultTable();
         if (this.#running.length === 0) break;
         // End the searches one at a time, because the outcome of one search may give another search
         // new work.
@@ -109,44 +100,66 @@ export class Scheduler {
           if (ending !== undefined) this.#stop(search);
           else if (search.state === 'running') yield* this.#takeTurn(search);
         } catch (error) {
-          yield* this.#table.load(ledger);
+          yield* this.#loadSearches();
           this.#fail(search, error);
         }
       }
       // The searches may raise the model's time limit (the horizon). Fix it now, so that the code
       // that explains the result can't raise it any further.
-      fixHorizon(ledger.primary.model);
-      return outcomeOf(ledger);
+      fixHorizon(check.primary.model);
+      return outcomeOf(check);
     } finally {
       for (const sliced of this.#started.values()) sliced.run?.close();
-      if (ledger.steps !== ledger.settings.steps) ledger.steps?.release();
+      if (check.steps !== check.settings.steps) check.steps?.release();
     }
   }
 
-  /** The running searches, in the order of their policies in the table. */
+  *#loadSearches(): Waiting<void> {
+    const { starts } = this.check.settings;
+    if (typeof starts === 'function') this.check.starts ??= yield* wait(starts());
+  }
+
+  /** How to start the search of a row. Undefined if the caller can't run it. */
+  #startOf(id: RowId): Start | undefined {
+    const { starts, settings } = this.check;
+    if (id !== 'plain' && id !== 'horizon') return starts?.[id];
+    return settings.named?.start ?? starts?.[id] ?? startPlain;
+  }
+
+  /** The running searches, in the order of the table. */
   get #running(): readonly ScheduledSearch[] {
-    const running = this.ledger.searches.filter(({ state }) => state === 'running');
-    return this.#table.rows.flatMap((row) => running.filter(({ policy }) => policy === row));
+    const running = this.check.searches.filter(({ state }) => state === 'running');
+    return running.toSorted((one, other) => rowIds.indexOf(one.id) - rowIds.indexOf(other.id));
   }
 
   /** Adds the searches that are due, and updates the share of each running search. */
-  #askPolicies(): void {
-    const { ledger } = this;
+  #consultTable(): void {
     if (!this.#running.some(mayProve)) this.#restartPostponed();
     this.#updateShares();
-    const countBefore = ledger.searches.length;
-    for (const policy of this.#table.rows) {
-      const earlier = ledger.searches.filter((search) => search.policy === policy);
-      for (const variant of policy.dueOn(ledger, earlier))
-        if (earlier.every((search) => search.variant !== variant)) this.#add(policy, variant);
-    }
-    // A new search changes which of the other searches is ahead, so compute the shares again.
-    if (ledger.searches.length > countBefore) this.#updateShares();
+    for (const id of rowIds.filter((one) => this.#startOf(one)))
+      for (const variant of this.#variantsDueFor(id)) this.#add(id, variant);
+  }
+
+  /** The variants on which the search of a row should start now. It starts once on each. */
+  #variantsDueFor(id: RowId): readonly Variant[] {
+    const { check } = this;
+    const { on, phase } = searchTable[id];
+    const shared = sharedVariants(check, on);
+    if (shared === undefined)
+      return isDue(id, check.main) ? [ownVariant(check, on) ?? []].flat() : [];
+    return shared.filter((variant) => {
+      const { first, searches } = variant;
+      if (searches.some((search) => search.id === id)) return false;
+      if (phase === 'look') return first === undefined && isDue(id, variant);
+      const mayJoin = first !== undefined && variant.whyUnsearchable === undefined;
+      return mayJoin && isDue(id, variant) && isUsefulOn(id, variant);
+    });
   }
 
   #restartPostponed(): void {
-    for (const search of this.ledger.searches.filter(({ state }) => state === 'postponed')) {
-      if (isSettled(search.variant)) search.state = 'abandoned';
+    for (const search of this.check.searches.filter(({ state }) => state === 'postponed')) {
+      const { variant } = search;
+      if (this.check.isFinal || variant.isOver || exceedsCallersWork(variant)) search.state = 'abandoned';
       else search.restart();
     }
   }
@@ -155,20 +168,21 @@ export class Scheduler {
     for (const search of this.#running) search.share = shareOf(search);
   }
 
-  #add(policy: SearchPolicy, variant: Variant): void {
+  #add(id: RowId, variant: Variant): void {
     this.#addVariant(variant);
-    const search = new ScheduledSearch(policy, variant);
-    this.ledger.searches.push(search);
+    const search = new ScheduledSearch(id, variant);
+    this.check.searches.push(search);
     // The variant's first search has kept its traces to itself while it ran alone. Record them now,
     // so that the new search doesn't look for them again.
     const first = this.#started.get(variant.first!);
     if (first !== undefined) addTraces(variant.first!, first);
-    search.share = shareOf(search);
+    // A new search changes which of the other searches is ahead.
+    this.#updateShares();
   }
 
   #addVariant(variant: Variant): void {
-    if (this.ledger.variants.includes(variant)) return;
-    this.ledger.variants.push(variant);
+    if (this.check.variants.includes(variant)) return;
+    this.check.variants.push(variant);
     if (variant.replaces !== undefined) this.#discard(variant.replaces);
   }
 
@@ -188,15 +202,14 @@ export class Scheduler {
   }
 
   /**
-   * The next search to end, if any: one whose policy ends it. Once the check is stopped, or waits
-   * for none of the running searches, all of them end, in the reverse order of the table of
-   * policies.
+   * The next search to end, if any: one that has no share. Once the check is stopped, or waits for
+   * none of the running searches, all of them end, in the reverse order of the table.
    */
   #nextToEnd(): ScheduledSearch | undefined {
     const running = this.#running;
     const ended = running.findLast(({ share }) => share === undefined);
     if (ended !== undefined) return ended;
-    const isOver = this.ledger.stop !== undefined || !running.some(({ share }) => share?.isAwaited);
+    const isOver = this.check.stop !== undefined || !running.some(({ share }) => share?.isAwaited);
     return isOver ? running.at(-1) : undefined;
   }
 
@@ -219,23 +232,28 @@ export class Scheduler {
    * Takes the memory from the provers with the lowest shares, until the remaining searches fit into
    * the memory.
    *
-   * @param finishing - A search that has found all its states. It keeps its memory, usually even at
-   *   the cost of the prover with the highest share.
+   * @param finishing - A search that has found all its states. It keeps its memory, even at the cost
+   *   of the prover with the highest share.
    */
   #freeMemory(finishing?: ScheduledSearch): void {
-    const bytesMax = sharedBytesFraction * (this.ledger.options.bytesMax ?? Infinity);
+    const bytesMax = sharedBytesFraction * (this.check.options.bytesMax ?? Infinity);
     const byShare = [...this.#started.keys()]
       .filter(mayProve)
       .sort((one, other) => one.share!.weight - other.share!.weight);
-    const favorite = byShare.at(-1);
-    const keepsFavorite = finishing === undefined || favorite?.policy.keepsMemory?.(favorite);
-    const spared = keepsFavorite === true ? [finishing, favorite] : [finishing];
-    for (const search of byShare) {
-      if (spared.includes(search) || bytesOfSearches(this.#started) <= bytesMax) continue;
-      const eviction = search.policy.evict?.(search, this.#started.get(search)!);
-      if (eviction === undefined) this.#release(search, 'postponed');
-      else this.#conclude(search, eviction.outcome, eviction.state);
-    }
+    const spared = finishing ?? byShare.at(-1);
+    for (const search of byShare)
+      if (search !== spared && bytesOfSearches(this.#started) > bytesMax) this.#evict(search);
+  }
+
+  /**
+   * Frees the memory of a search. A search in ticks starts again if all others fail, and the plain
+   * search first reports its states, because the result needs a number. Any other search gives up.
+   */
+  #evict(search: ScheduledSearch): void {
+    const sliced = this.#started.get(search)!;
+    if (search.row.needsNoTick === true) this.#conclude(search, sliced.outcome(), 'abandoned');
+    else if (search.name !== 'plain') this.#release(search, 'postponed');
+    else this.#conclude(search, sliced.outcome('bytesMax'), 'postponed');
   }
 
   /**
@@ -243,16 +261,14 @@ export class Scheduler {
    * suit the model.
    */
   #start(search: ScheduledSearch): SlicedSearch | undefined {
-    const { policy, variant } = search;
+    const { id, variant } = search;
     if (this.#started.has(search)) return this.#started.get(search);
-    // Sharing the computed steps of charts between searches costs time. So sharing stays off in
-    // three cases: for a first search whose result the caller wants, for a model with a single
-    // process, and for a model with clocks, since a step that reads the clock is never shared.
-    const isFirst = search === this.ledger.searches[0] || variant.timing !== 'declared';
+    // Sharing the computed steps of charts costs time. So it stays off if no search can join, for a
+    // single process, and for a model with clocks, whose steps are never shared.
     const { processes } = variant.model;
-    if (!(isFirst && variant.wantsPlainResult) && processes.length > 1 && !hasClocks(variant.model))
-      this.ledger.steps ??= new SharedSteps(processes);
-    const sliced = policy.start(variant);
+    if (this.check.primary.allowsHelpers && processes.length > 1 && !hasClocks(variant.model))
+      this.check.steps ??= new SharedSteps(processes);
+    const sliced = this.#startOf(id)!(variant);
     if (typeof sliced === 'string') {
       search.status = { states: 0, unsuited: sliced };
       this.#release(search, 'finished');
@@ -263,11 +279,11 @@ export class Scheduler {
   }
 
   *#takeTurn(search: ScheduledSearch): Waiting<void> {
-    const { ledger } = this;
+    const { check } = this;
     const workBefore = search.work;
     const sliced = this.#start(search);
     if (sliced === undefined) return;
-    const { isOutgrown, scale = 1 } = ledger.settings;
+    const { isOutgrown, scale = 1 } = check.settings;
     const countedBefore = this.#countedWork(sliced);
     try {
       for (let isOver = false; !isOver;) {
@@ -283,11 +299,8 @@ export class Scheduler {
         const isFinishing = sliced.run?.search.ending !== undefined;
         if (isFinishing) this.#freeMemory(search);
         yield* this.#pause(search, sliced);
-        const isDue =
-          search.work >= workBefore + turnWorkOf(search) ||
-          sliced.isAtMilestone === true ||
-          search.policy.endsTurn?.(search, sliced) === true;
-        isOver = ledger.stop !== undefined || (isDue && !isFinishing && sliced.isInSlice !== true);
+        const isUp = search.work >= workBefore + turnWorkOf(search) || sliced.isAtMilestone === true;
+        isOver = check.stop !== undefined || (isUp && !isFinishing && sliced.isInSlice !== true);
       }
       this.#noteReport(search, sliced);
       addTraces(search, sliced);
@@ -301,14 +314,14 @@ export class Scheduler {
    * it was reused from another search.
    */
   #countedWork({ work, localSteps }: SlicedSearch): number {
-    const reusedCount = this.ledger.steps?.reused ?? 0;
+    const reusedCount = this.check.steps?.reused ?? 0;
     const saved = reusedCount * (workOf.computedStep - workOf.reusedStep);
     return work + localSteps * workOf.computedStep - saved;
   }
 
-  /** Copies to the ledger how far a search has come, and what it has found out about the model. */
+  /** Records how far a search has come, and what it has found out about the model. */
   #noteReport(search: ScheduledSearch, sliced: SlicedSearch): void {
-    const { model, reached } = this.ledger;
+    const { model, reached } = this.check;
     const { tables } = sliced;
     search.status = sliced.status();
     search.facts = sliced.facts?.() ?? [];
@@ -338,18 +351,18 @@ export class Scheduler {
    * check.
    */
   *#pause(search: ScheduledSearch, sliced: SlicedSearch): Waiting<void> {
-    const { ledger } = this;
-    const { pause, isShortOfMemory, isOutOfTime } = ledger.options;
-    if (isShortOfMemory?.() === true) ledger.stop ??= 'bytesMax';
-    else if (isOutOfTime?.() === true) ledger.stop ??= 'statesMax';
+    const { check } = this;
+    const { pause, isShortOfMemory, isOutOfTime } = check.options;
+    if (isShortOfMemory?.() === true) check.stop ??= 'bytesMax';
+    else if (isOutOfTime?.() === true) check.stop ??= 'statesMax';
     this.#reporter.report(search, sliced);
     yield* wait(pause?.());
     this.#noteInterrupt();
   }
 
   #noteInterrupt(): void {
-    const { signal, isTimeUp } = this.ledger.options;
-    if (signal?.aborted === true || isTimeUp?.() === true) this.ledger.stop ??= 'interrupted';
+    const { signal, isTimeUp } = this.check.options;
+    if (signal?.aborted === true || isTimeUp?.() === true) this.check.stop ??= 'interrupted';
   }
 
   /**
@@ -357,17 +370,17 @@ export class Scheduler {
    * need that.
    */
   #stop(search: ScheduledSearch): void {
-    const { ledger } = this;
-    const isCounted = needsCounts(search);
+    const { check } = this;
+    const isCounted = mayBeReported(search);
     const mustStart = isCounted && isLastSourceOfCounts(search);
     const sliced = mustStart ? this.#start(search) : this.#started.get(search);
-    const ending = ledger.isFinal || search.variant.isOver ? 'stopped' : ledger.stop;
+    const ending = check.isFinal || search.variant.isOver ? 'stopped' : check.stop;
     if (sliced === undefined || !(isCounted || search.status.hasVerdicts === true))
       this.#release(search, 'abandoned');
     else if (ending === undefined && sliced.giveUp !== undefined)
       this.#conclude(search, sliced.giveUp(), 'abandoned');
     else this.#conclude(search, sliced.outcome(ending ?? 'stopped'), 'abandoned');
-    if (search.share?.isAwaited === true) search.limit ??= ledger.stop;
+    if (search.share?.isAwaited === true) search.limit ??= check.stop;
   }
 
   /** Records the last traces and the outcome of a search, and releases it. */
@@ -401,26 +414,19 @@ export class Scheduler {
    * another variant, goes on without that search, or ends.
    */
   #fail(search: ScheduledSearch, error: unknown): void {
-    const { ledger } = this;
+    const { check } = this;
     const { variant } = search;
     this.#release(search, 'abandoned');
     const variants = variantsAfter(search, error);
     for (const next of variants ?? []) this.#addVariant(next);
     if (variant.whyUnsearchable !== undefined) this.#discard(variant);
     if (variants !== undefined) return;
-    if (!(error instanceof FaultlineError) || search === ledger.primary.first) throw error;
+    if (!(error instanceof FaultlineError) || search === check.primary.first) throw error;
     // These errors only show that a search doesn't suit the model, such as symmetry for processes
     // that aren't alike.
     if (['FL403', 'FL404'].includes(error.code)) search.refusal = error.problem;
-    else ledger.error ??= error;
+    else check.error ??= error;
   }
-}
-
-/** The share that the policy of a running search gives it now. Undefined if the search ends. */
-function shareOf(search: ScheduledSearch): WorkShare | undefined {
-  const { policy, variant } = search;
-  const lacksTick = variant.ledger.oddDelay !== undefined && policy.needsNoTick !== true;
-  return lacksTick || policy.ends(search) ? undefined : policy.share(search);
 }
 
 /**

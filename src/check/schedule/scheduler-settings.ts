@@ -1,19 +1,31 @@
 import type { SharedSteps } from '../../engine/system/shared-steps.ts';
 import type { StateSlots } from '../../engine/system/state-slots.ts';
-import type { SearchPolicy } from './search-policy.ts';
+import type { SearchName } from '../../searches/outcome.ts';
+import type { SlicedSearch } from '../../searches/sliced-search.ts';
+import type { RowId } from './table.ts';
+import type { Variant } from './variant.ts';
+
+/** Starts a search on a variant. Returns a reason instead if the search doesn't suit the model. */
+export type Start = (variant: Variant) => SlicedSearch | string;
+
+/** How to start the rows of the table of searches. A check skips the rows that are left out. */
+export type Starts = Readonly<Partial<Record<RowId, Start>>>;
+
+/** A search that runs in the place of the plain search, and that no other prover in ticks joins. */
+export interface NamedSearch {
+  readonly name: SearchName;
+  readonly start: Start;
+}
 
 /** The searches that a caller can run, and the limits that only Faultline itself sets. */
 export interface SchedulerSettings {
   /**
-   * Loads the policies of all searches that the caller can run. It isn't called if the first turn
-   * decides the check.
+   * The searches that the caller can run, or a function that loads them. That function isn't called
+   * if the first turn of the plain search decides the check.
    */
-  readonly policies: () => readonly SearchPolicy[] | Promise<readonly SearchPolicy[]>;
-  /**
-   * The search with which the check begins instead of the plain search, such as the one that
-   * `symbolic` asks for.
-   */
-  readonly first?: SearchPolicy | undefined;
+  readonly starts: Starts | (() => Promise<Starts>);
+  /** The search that an option such as `symbolic` asks for. */
+  readonly named?: NamedSearch | undefined;
   /**
    * Set if zones have proved a similar model, such as a mutant's original. Zones then start at
    * once, and ignore any bound on runs.
@@ -21,8 +33,7 @@ export interface SchedulerSettings {
   readonly prefersZones?: boolean | undefined;
   /**
    * Whether this check runs inside another check, which has chosen the model's budgets. The outer
-   * check looks beyond these budgets itself, and doesn't need the plain search to finish for its
-   * number of states.
+   * check looks beyond these budgets itself.
    */
   readonly hasChosenBudgets?: boolean | undefined;
   /**
@@ -32,7 +43,7 @@ export interface SchedulerSettings {
   readonly horizon?: number | undefined;
   /**
    * Ends the check as `statesMax` does, after this much work. The work of the plain search is
-   * exempt if the caller wants its result, and it isn't known to have unbounded messages.
+   * exempt if `statesMax` limits it, and it isn't known to have unbounded messages.
    */
   readonly workMax?: number | undefined;
   /**

@@ -5,13 +5,14 @@
 import { newInference, type Inference } from '../../engine/system/live-messages.ts';
 import { endsSearch } from '../../engine/verdict/verdict.ts';
 import type { Model } from '../../protocol/model.ts';
+import type { Property } from '../../protocol/property.ts';
 import type { NoRun, Undecided } from '../../searches/ledger-entry.ts';
 import { modesIn, takesTurns } from '../../searches/modes.ts';
 import type { AsyncCheckOptions } from '../../searches/options.ts';
 import type { EarlyEnding, SearchOutcome } from '../../searches/outcome.ts';
 import { ofKind } from '../ledger.ts';
-import type { CheckLedger } from './check-ledger.ts';
-import { entriesOfSearches, type ScheduledSearch, type SearchPolicy } from './search-policy.ts';
+import type { CheckState } from './check-state.ts';
+import { entriesOfSearches, type ScheduledSearch } from './scheduled-search.ts';
 
 /** How a variant treats time. */
 export type Timing =
@@ -22,11 +23,6 @@ export type Timing =
   /** The clock stands still, and the stored times move into the past. */
   | 'aging'
   | GridDirection
-  /**
-   * Time runs up to a horizon beyond the model's longest delay. Only random walks search this
-   * variant.
-   */
-  | 'sampled'
   /**
    * Time runs without any limit. Only the climb, which raises numbers in random runs, searches this
    * variant.
@@ -48,7 +44,7 @@ export type GridDirection = 'longer grid' | 'finer grid' | 'older grid';
 
 /** The model of a check with one treatment of time, and what its searches have found. */
 export class Variant {
-  readonly ledger: CheckLedger;
+  readonly check: CheckState;
   readonly timing: Timing;
   readonly model: Model;
   readonly options: AsyncCheckOptions;
@@ -68,10 +64,10 @@ export class Variant {
   tellsHalfTicks = false;
 
   constructor(
-    ledger: CheckLedger,
+    check: CheckState,
     parts: Pick<Variant, 'timing' | 'model' | 'options'> & Partial<Pick<Variant, 'replaces'>>,
   ) {
-    this.ledger = ledger;
+    this.check = check;
     this.timing = parts.timing;
     this.model = parts.model;
     this.options = parts.options;
@@ -81,7 +77,7 @@ export class Variant {
 
   /** The searches of this variant, in the order in which they became due. */
   get searches(): readonly ScheduledSearch[] {
-    return this.ledger.searches.filter(({ variant }) => variant === this);
+    return this.check.searches.filter(({ variant }) => variant === this);
   }
 
   /**
@@ -89,7 +85,7 @@ export class Variant {
    * an option names another.
    */
   get first(): ScheduledSearch | undefined {
-    return this.ledger.searches.find(({ variant }) => variant === this);
+    return this.check.searches.find(({ variant }) => variant === this);
   }
 
   get running(): readonly ScheduledSearch[] {
@@ -105,7 +101,7 @@ export class Variant {
    * replaces.
    */
   get work(): number {
-    return this.ledger.work(this.timing);
+    return this.check.work(this.timing);
   }
 
   /**
@@ -131,24 +127,14 @@ export class Variant {
     return this.timing.endsWith(' grid');
   }
 
-  /**
-   * Whether the caller wants the plain search's numbers of states and shortest traces, as the
-   * library and `--json` do by default. A caller that sets `statesMax` does, too, because that
-   * limit is about the states of the plain search.
-   */
-  get wantsPlainResult(): boolean {
-    return this.options.search !== 'auto' || this.options.statesMax !== undefined;
-  }
-
   /** Whether the options allow other searches to join the first search of this variant. */
   get allowsHelpers(): boolean {
     const { options, model } = this;
-    if (this.isPrimary && this.ledger.settings.first?.runsAlone === true) return false;
+    if (this.isPrimary && this.check.settings.named !== undefined) return false;
     // Helpers, such as the covering search, only join the variant that the options describe, or a
     // variant with aging.
     if (!this.isPrimary && model.clocks?.ages === undefined) return false;
-    const modes = ['auto', ...modesIn(options)] as const;
-    return options.search !== 'breadth-first' && takesTurns(modes, model.protocol);
+    return takesTurns(modesIn(options), model.protocol);
   }
 
   /** The properties that the searches of this variant have yet to decide. */
@@ -156,13 +142,13 @@ export class Variant {
     const reported = entriesOfSearches(this.searches).flatMap((entry) =>
       'property' in entry ? entry.property : [],
     );
-    return this.ledger.unproved.filter(
+    return this.check.unproved.filter(
       (name) => Object.hasOwn(this.model.properties, name) && !reported.includes(name),
     );
   }
 
   /** Whether `test` is true for some property that this variant has yet to decide. */
-  hasOpen(test: SearchPolicy['decides']): boolean {
+  hasOpen(test: (property: Property) => boolean): boolean {
     return this.open.some((name) => test(this.model.properties[name]!));
   }
 
@@ -201,7 +187,7 @@ export class Variant {
     const entries = entriesOfSearches(this.searches);
     const suspected = ofKind(entries, 'suspicion').filter(({ violation }) => violation);
     return [...ofKind(entries, 'run'), ...suspected].some(({ property }) =>
-      endsSearch(this.ledger.model, property),
+      endsSearch(this.check.model, property),
     );
   }
 
@@ -211,10 +197,10 @@ export class Variant {
    */
   get isExplored(): boolean {
     return this.searches.some(
-      ({ outcome, policy: { proves, decides } }) =>
-        outcome?.isExplored === true &&
-        outcome.ending === 'complete' &&
-        (proves === 'all states' || !this.hasOpen((property) => !decides(property))),
+      (search) =>
+        search.outcome?.isExplored === true &&
+        search.outcome.ending === 'complete' &&
+        (search.row.proves === 'all states' || !this.hasOpen((one) => !search.decides(one))),
     );
   }
 

@@ -122,7 +122,7 @@ export const checkDeclaration = {
         search: choiceOption(
           '<name>',
           ['auto', 'plain'],
-          '"auto" (default) alternates between several kinds of search. "plain" runs one breadth-first search. By default, --json reports the plain search if it can finish, and otherwise the result of "auto". See docs/reference/search-modes.md',
+          '"auto" (default) alternates between several kinds of search. "plain" runs one breadth-first search, whose counts other tools can reproduce. See docs/reference/search-modes.md',
         ),
         symbolic: switchOption(
           'store sets of states as decision diagrams, which helps with many similar processes',

@@ -6,7 +6,7 @@ import { wordLevels } from '../../report/text/check-text.ts';
 import { growingLines } from '../../report/text/growth-text.ts';
 import { mostValuesLines } from '../../report/text/profile-text.ts';
 import { isExchangeFormat } from '../../report/pictures/trace-formats.ts';
-import { modelToCheck } from '../../check/check-run.ts';
+import { modelToCheck } from '../../check/model-to-check.ts';
 import { searchAsChosen } from '../../check/check.ts';
 import { readOptions } from '../../check/given-options.ts';
 import { runPlan } from '../../check/plan.ts';
@@ -90,7 +90,7 @@ interface SearchSetup {
  */
 async function setUpSearch({ given, found, protocol, output }: CheckRequest): Promise<SearchSetup> {
   const { written } = given;
-  const chosen = chooseSearch(given, protocol, output.format === 'json');
+  const chosen = chooseSearch(given, protocol);
   const limits = { ...limitsOf(given), search: chosen.search };
   requireMachine(found, limits);
   for (const note of chosen.notes) writeLine(process.stderr, note);
@@ -109,7 +109,6 @@ async function setUpSearch({ given, found, protocol, output }: CheckRequest): Pr
     ...limits,
     checkpoint,
     profile: given.options.profile,
-    agesFirst: output.format !== 'json',
   };
   return { chosen, options, cluster, faultsMax };
 }

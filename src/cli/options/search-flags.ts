@@ -21,20 +21,18 @@ export interface SearchChoice {
 }
 
 /**
- * Chooses the search. For text output, several search strategies take turns by default. JSON output
- * defaults to the plain breadth-first search, because programs rely on its depth and counts.
+ * Chooses the search. By default, several searches take turns.
  *
  * @throws FaultlineError `FL403` for flags that exclude each other.
  */
-export function chooseSearch(given: CheckInput, protocol: Protocol, isJson: boolean): SearchChoice {
-  const named = given.options.search ?? (isJson ? 'plain' : 'auto');
+export function chooseSearch(given: CheckInput, protocol: Protocol): SearchChoice {
   const isLow = given.options.lowMemory === true;
   const modes = (Object.keys(searchModes) as SearchMode[]).filter((mode) => isGiven(mode, given));
   const flagOfMode = (mode: SearchMode) => modeFlag(mode, protocol.parameters);
   requireCompatible(modes, protocol, flagOfMode);
   const plain = isLow ? 'depth-first' : modes.includes('plain') ? 'breadth-first' : undefined;
   return {
-    search: takesTurns([named, ...modes], protocol) ? 'auto' : plain,
+    search: takesTurns(modes, protocol) ? 'auto' : plain,
     notes: ignoredModes(modes).map(
       ({ mode, because }) => `${flagOfMode(mode)} has no effect with ${flagOfMode(because)}.`,
     ),

@@ -118,11 +118,9 @@ export async function checkProject(given: CheckInput): Promise<ExitCode> {
   if (tasks.length + left.length === 0) throw nothingIn(given.arguments);
   const isJson = given.options.json === true;
   const lines: ProjectEntry[] = [];
-  // Without `--json`, use the same default search as for a single file.
-  const search = isJson || given.written.search !== undefined ? [] : ['--option:search', 'auto'];
   const jobs = tasks.map(({ spec, omitted }) => {
     const names = sharedOptions.filter((name) => name !== omitted);
-    const argv = [...argvFor(given, names), ...search];
+    const argv = argvFor(given, names);
     return {
       name: spec,
       task: (options: ProcessOptions) => checkApart(spec, argv, { ...options, signal }),

@@ -140,14 +140,9 @@ export class ClimbSearch implements SlicedSearch {
         highest: climb.reach,
         isRising: climb.isRising,
         isFlat: climb.isFlat,
-        seeksCeiling: climb.followsGrowth,
         isFinal: climb.isDone,
       },
-      {
-        kind: 'followed waits',
-        count: this.#followed.size,
-        areAllLivelocks: climb.hasOnlyLivelocks,
-      },
+      { kind: 'followed waits', count: this.#followed.size },
     ];
     if (growth !== undefined && !this.#mayEndAtBudget(growth))
       facts.push({ kind: 'growth', growth });

@@ -196,7 +196,7 @@ export class Climb {
         share: 2,
         once: () => ceiling.raiseLeader(),
         isDue: () =>
-          (ceiling.isFollowing && !this.#isFocusedOnWait && !this.hasOnlyLivelocks) ||
+          (ceiling.isFollowing && !this.#isFocusedOnWait && !this.#hasOnlyLivelocks) ||
           (ceiling.isRising && (!ceiling.growing || isDue())),
         isUrgent: () => true,
       },
@@ -320,14 +320,6 @@ export class Climb {
   }
 
   /**
-   * Whether the climb is still raising the number that seems to grow without limit, to see whether
-   * it stops at a high maximum.
-   */
-  get followsGrowth(): boolean {
-    return this.#ceiling.isFollowing;
-  }
-
-  /**
    * The highest values of the numbers and lengths that have risen far, the most often raised first.
    */
   get reach(): readonly Pick<ConfirmedGrowth, 'what' | 'most'>[] {
@@ -375,7 +367,7 @@ export class Climb {
    * Whether all properties are liveness properties with an apparent livelock, so that none of them
    * can pass.
    */
-  get hasOnlyLivelocks(): boolean {
+  get #hasOnlyLivelocks(): boolean {
     return this.#hasOnlyGoals && this.#waits.every(({ found }) => found);
   }
 
@@ -400,7 +392,7 @@ export class Climb {
    * find.
    */
   #isBelow(work: number): boolean {
-    const isAnswered = this.#options.only === 'growth' || this.hasOnlyLivelocks;
+    const isAnswered = this.#options.only === 'growth' || this.#hasOnlyLivelocks;
     if (this.#isFocusedOnWait || (isAnswered && this.#ceiling.growing !== undefined)) return false;
     return this.#countedWork < work;
   }

@@ -64,6 +64,8 @@ export class ExplicitSearch implements SlicedSearch {
   #data: DataWork;
   #slice = firstSliceStates;
   #isCutByStates = false;
+  /** Whether `facts` has reported that the messages in flight are unbounded. */
+  #isKnownEndless = false;
   /**
    * The amount of work at which `facts` next tests the states for a growing value. Infinity once it
    * has found one.
@@ -83,6 +85,10 @@ export class ExplicitSearch implements SlicedSearch {
 
   get isInSlice(): boolean {
     return this.run.isInSlice;
+  }
+
+  get isAtMilestone(): boolean {
+    return !this.#isKnownEndless && this.run.isEndless();
   }
 
   advance(): boolean {
@@ -130,17 +136,16 @@ export class ExplicitSearch implements SlicedSearch {
   facts(): readonly ModelFact[] {
     const { tables } = this;
     const seen = this.#seen;
-    const { levelStarts, store } = seen.search;
+    const { levelStarts } = seen.search;
     for (; seen.levels < levelStarts.length; seen.levels += 1)
       this.#statesBefore[seen.levels] = levelStarts[seen.levels]!;
     if (this.work >= this.#growthAt)
       this.#growthAt = mayGrow(tables) ? Infinity : growthTestFactor * this.work;
-    // Each state takes its own 4-byte words, one word for its parent, and one in the hash table.
-    const stateBytes = tables.obsolete === undefined ? 4 * (store.layout.wordCount + 2) : 0;
-    const facts: ModelFact[] = [{ kind: 'levels', statesBefore: this.#statesBefore, stateBytes }];
+    const facts: ModelFact[] = [{ kind: 'levels', statesBefore: this.#statesBefore }];
     if (this.#growthAt === Infinity) facts.push({ kind: 'possible growth' });
     if (tables.messageTable.isEmpty) facts.push({ kind: 'no messages' });
-    if (this.run.isEndless(this.#isCutByStates)) facts.push({ kind: 'unbounded messages' });
+    this.#isKnownEndless = this.run.isEndless(this.#isCutByStates);
+    if (this.#isKnownEndless) facts.push({ kind: 'unbounded messages' });
     if (this.#options.inference !== undefined && tables.obsolete === undefined)
       facts.push({ kind: 'no obsolete messages' });
     return facts;

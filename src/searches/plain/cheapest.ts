@@ -74,6 +74,8 @@ export class CheapestSearch implements SlicedSearch {
    */
   #within!: Reached;
   #completed: CompletedBound | undefined;
+  /** Assumes that the next bound multiplies the states by the same factor as the last one. */
+  #workAtNextBound = 0;
   /**
    * The outcome at the current bound. Undefined while the search is on its way to the next bound.
    */
@@ -125,6 +127,7 @@ export class CheapestSearch implements SlicedSearch {
       this.#options.search !== 'breadth-first' && processes.every(({ obsolete }) => !obsolete);
     this.#counts = counts;
     this.#completed = undefined;
+    this.#workAtNextBound = 0;
     this.#within = new Reached(this.#model);
     this.#search = new ExplicitSearch(this.#model, {
       ...this.#options,
@@ -234,13 +237,12 @@ export class CheapestSearch implements SlicedSearch {
         verdict === 'unknown' && hasTrait(this.#model.properties[name], 'needsGoalSearch'),
     );
     this.work += unreached.length * goalStatesMax * workOf.computedStep;
+    this.#workAtNextBound = (ownWorkOf(this) * bound.states) / (this.#completed?.bound.states ?? 1);
     this.#completed = {
       kind: 'completed bound',
       bound,
       outcome: this.#withFindings(outcome),
       reached: new Set(this.#within.transitions),
-      work: ownWorkOf(this),
-      factor: bound.states / (this.#completed?.bound.states ?? 1),
     };
   }
 
@@ -294,6 +296,7 @@ export class CheapestSearch implements SlicedSearch {
       hasFinding: this.#isShortening,
       hasVerdicts: this.#isShortening || this.#completed !== undefined,
       ownWork: this.#roundedWork,
+      workAtNextBound: this.#workAtNextBound,
     };
   }
 

@@ -4,8 +4,6 @@ import { checkSync } from '../../check/check.ts';
 import { defineProtocol } from '../../protocol/protocol.ts';
 import { role } from '../../protocol/role.ts';
 
-// The internal option `agesFirst` keeps the plain search from deciding first.
-const options = { search: 'auto', agesFirst: true } as const;
 
 /** Checks a door that opens only if a knock comes strictly between two times. A tick has 100 ms. */
 function checkDoor(afterMs: number, beforeMs: number) {
@@ -35,7 +33,7 @@ function checkDoor(afterMs: number, beforeMs: number) {
       ),
     }),
   });
-  return checkSync(protocol, options);
+  return checkSync(protocol);
 }
 
 describe('The search over zones', () => {

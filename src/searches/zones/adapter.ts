@@ -71,6 +71,8 @@ interface ZoneSearchOptions {
    * Whether the zone search is the only search left, so that it has to report why it has stopped.
    */
   readonly isAlone: () => boolean;
+  /** Lists the properties that other searches have decided, which zones then no longer test. */
+  readonly decided: () => readonly string[];
   /**
    * Derives the result of each property, including its verdict, from the ledger entries that the
    * zone search passes in.
@@ -139,8 +141,9 @@ export class ZoneSearch implements SlicedSearch {
 
   advance(): boolean {
     const run = this.#run;
-    const { statesMax = Infinity, bytesMax = Infinity, learns } = this.#options;
+    const { statesMax = Infinity, bytesMax = Infinity, learns, decided } = this.#options;
     if (this.#unsuited !== undefined && !learns) return false;
+    if (!run.isInSlice) for (const name of decided()) run.open.delete(name);
     const hasMore = run.advance(workOf.slice);
     if (run.isInSlice) return true;
     if (hasMore && run.store.count > statesMax) this.#limit = 'statesMax';
@@ -178,11 +181,9 @@ export class ZoneSearch implements SlicedSearch {
 
   facts(): readonly ModelFact[] {
     const { store, steps, proof, obstacle } = this.#run;
-    const { counter: constants, time: durationsMs } = steps.terms.decider.thresholds;
-    const hasCounters = steps.fields.counterNames.length > 0;
-    const counterMax = hasCounters ? Math.max(0, ...constants) : Infinity;
+    const durationsMs = steps.terms.decider.thresholds.time;
     const growth = growingListOf(this.#run);
-    const facts: ModelFact[] = [{ kind: 'comparisons', hasCounters, counterMax, durationsMs }];
+    const facts: ModelFact[] = [{ kind: 'comparisons', durationsMs }];
     if (proof !== undefined) facts.push({ kind: 'all runs covered' });
     if (growth !== undefined) facts.push({ kind: 'growing list', growth });
     if ((this.#unsuited ?? obstacle) !== undefined)

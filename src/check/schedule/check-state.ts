@@ -1,34 +1,29 @@
-/**
- * The state of a running check. Each search has a policy, which reads this state to decide when the
- * search starts, and which share of the work it gets.
- */
+/** The state of a running check, from which the schedule decides what to do next. */
 import type { FaultlineError } from '../../base/errors.ts';
 import type { SharedSteps } from '../../engine/system/shared-steps.ts';
-import { endsSearch, type Scope } from '../../engine/verdict/verdict.ts';
+import { endsSearch, type PropertyResult, type Scope } from '../../engine/verdict/verdict.ts';
 import type { Model } from '../../protocol/model.ts';
+import { isLiveness } from '../../protocol/property.ts';
 import type { FoundRun, Ledger, LedgerEntry } from '../../searches/ledger-entry.ts';
 import type { FactOf, ModelFact } from '../../searches/model-facts.ts';
+import { modesIn, namesSearch } from '../../searches/modes.ts';
 import type { AsyncCheckOptions } from '../../searches/options.ts';
 import type { EarlyEnding } from '../../searches/outcome.ts';
 import { Reached } from '../../searches/reached.ts';
+import { workOf } from '../../searches/work.ts';
 import { declaredScope, isDeclared } from '../declared-bounds.ts';
 import { missesMoments } from '../outcome-entries.ts';
-import { isWhole, ofKind, resultsFrom, wrongProofsIn } from '../ledger.ts';
-import type { SchedulerSettings } from './scheduler-settings.ts';
-import {
-  entriesOfSearches,
-  shares,
-  type ScheduledSearch,
-  type SearchPolicy,
-} from './search-policy.ts';
+import { isWhole, ofKind, resultsFrom, undismissedViolationsIn, wrongProofsIn } from '../ledger.ts';
+import { entriesOfSearches, type ScheduledSearch } from './scheduled-search.ts';
+import type { SchedulerSettings, Starts } from './scheduler-settings.ts';
+import { workLimits } from './table.ts';
 import type { GridDirection, Timing, Variant } from './variant.ts';
-import { workLimits } from './work-limits.ts';
 
 /**
  * All that a running check knows: its versions of the model (variants), its searches, their
  * findings, and what follows from these findings.
  */
-export class CheckLedger {
+export class CheckState {
   readonly model: Model;
   readonly options: AsyncCheckOptions;
   readonly settings: SchedulerSettings;
@@ -42,11 +37,8 @@ export class CheckLedger {
    * search has met.
    */
   readonly reached: Reached;
-  /**
-   * The table of searches, as `settings.policies` gives it. Empty until the check needs more than
-   * its first search.
-   */
-  policies: readonly SearchPolicy[] = [];
+  /** The searches that the caller can run. Undefined until they are loaded. */
+  starts: Starts | undefined;
   /**
    * The local steps that the searches share, so that each is computed once. Undefined while no
    * search needs that.
@@ -72,13 +64,16 @@ export class CheckLedger {
     this.declaration = { kind: 'declared', bounds: declaredScope(model, options) };
     this.reached = new Reached(model);
     this.steps = settings.steps;
+    this.starts = typeof settings.starts === 'function' ? undefined : settings.starts;
   }
 
   /**
-   * Whether the table of searches includes zones. The lab's table doesn't, because zones need Node.
+   * Whether an option has named the search whose counts the user wants, as `symbolic` and
+   * `search: 'breadth-first'` do.
    */
-  get hasZones(): boolean {
-    return this.policies.some(({ name }) => name === 'zones');
+  get hasNamedSearch(): boolean {
+    if (this.options.eventsMax !== undefined) return false;
+    return this.settings.named !== undefined || namesSearch(modesIn(this.options));
   }
 
   /** The newest variant that treats time in one of the given ways, such as `'aging'`. */
@@ -92,6 +87,12 @@ export class CheckLedger {
    */
   get primary(): Variant {
     return this.last('declared', 'horizon')!;
+  }
+
+  /** The variant in ticks that covers the most time: the one with aging, if it can be searched. */
+  get main(): Variant {
+    const aged = this.last('aging');
+    return aged === undefined || aged.whyUnsearchable !== undefined ? this.primary : aged;
   }
 
   /**
@@ -133,9 +134,27 @@ export class CheckLedger {
     return some.reduce((sum, { work }) => sum + work, 0);
   }
 
-  /** Whether a running search has the share `lead`, and so gets nearly all the work. */
-  get hasLeader(): boolean {
-    return this.searches.some(({ state, share }) => state === 'running' && share === shares.lead);
+  /**
+   * The work of all grids of a direction, or of the grid `only`. It includes an estimate for the
+   * search for cycles, which runs on all states at the end.
+   */
+  costOfGrids(direction: Timing, only?: Variant): number {
+    return this.searches
+      .filter(({ variant }) => (only ? variant === only : variant.timing === direction))
+      .reduce((sum, { work, status, variant: { model } }) => {
+        const passes = 1 + Object.values(model.properties).filter(isLiveness).length;
+        return sum + work + passes * workOf.livenessState * status.states;
+      }, 0);
+  }
+
+  /** Whether a running search is on trial, and so gets nearly all the work. */
+  get hasTrial(): boolean {
+    return this.searches.some(({ state, share }) => state === 'running' && share?.isTrial);
+  }
+
+  /** Whether the check is looking for budgets to offer, or raising them. */
+  get triesBudgets(): boolean {
+    return this.last('budgets')?.running.some(({ share }) => share?.isAwaited) === true;
   }
 
   /**
@@ -150,7 +169,7 @@ export class CheckLedger {
    * The entries from which the verdicts are derived: those of the searches, and a `stopped` entry
    * for each variant that a limit has cut short.
    */
-  get entries(): Ledger {
+  get ledger(): Ledger {
     const entries = entriesOfSearches(this.searches);
     const scopes = ofKind(entries, 'no run');
     const hasChosenLimit = scopes.some(
@@ -169,9 +188,7 @@ export class CheckLedger {
       // this variant is the whole check. The result's `ending` then names the limit, so no
       // `stopped` entry is needed.
       if (timing === 'declared' && !hasChosenLimit) return [];
-      // Once the search for all time (aging) has decided the model, the search that stops at a time
-      // limit (the horizon) only runs to count states. So no verdict changes if that search is cut
-      // short.
+      // If all time is covered, a search up to a horizon can't change a verdict.
       if (timing === 'horizon' && this.isDecidedByAging) return [];
       return [{ kind: 'stopped', by: limit }];
     });
@@ -196,11 +213,34 @@ export class CheckLedger {
   get coveredScopes(): readonly Scope[] | undefined {
     if (!this.searches.some(({ outcome }) => outcome?.isExplored)) return undefined;
     const { unproved } = this;
-    const results = resultsFrom(this.entries, this.model).filter(({ name }) =>
+    const results = resultsFrom(this.ledger, this.model).filter(({ name }) =>
       unproved.includes(name),
     );
     const isCovered = results.length > 0 && results.every(({ scope }) => scope !== undefined);
     return isCovered ? results.map(({ scope }) => scope!) : undefined;
+  }
+
+  /** Whether every unproved property has a scope without a counterexample that covers all moments. */
+  get isCoveredAtAllMoments(): boolean {
+    return this.coveredScopes?.every(({ grid }) => grid === undefined) === true;
+  }
+
+  /**
+   * The properties that are violated at the user's time limit (the horizon), or whose goal can no
+   * longer be reached before that limit. A livelock that stores the time never repeats a state, so
+   * only the zone search can tell it from a long wait that the horizon has cut off.
+   */
+  get doubtfulAtHorizon(): readonly string[] {
+    const { ledger } = this;
+    const outOfReach = ofKind(ledger, 'no run').filter(({ notes }) => notes?.cutOff?.trace);
+    return [...undismissedViolationsIn(ledger), ...outOfReach].map(({ property }) => property);
+  }
+
+  /** The results of the liveness properties for which a bound has cut off runs before their goal. */
+  get cutOffWaits(): readonly PropertyResult[] {
+    return this.searches
+      .flatMap(({ outcome }) => outcome?.properties ?? [])
+      .filter(({ cutOff }) => cutOff?.suspects !== undefined);
   }
 
   /** The counterexamples at which a check stops, unless `keepGoing` is set. */
@@ -219,7 +259,7 @@ export class CheckLedger {
     // proof by zones finds no ignored messages.
     if (this.hasAllRuns && this.options.ignored !== 'error') return true;
     const isInfinite = this.knows('growth') || this.primary.first?.knows('unbounded messages');
-    return isRefuted && isInfinite === true && this.work() > workLimits.errorsAfterViolation;
+    return isRefuted && isInfinite === true && this.work() > workLimits.shorten;
   }
 
   /** Whether a search has covered all runs, at every moment. */

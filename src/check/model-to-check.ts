@@ -1,21 +1,10 @@
-/**
- * Turns the options of a check into its model, and offers the plain search as the public class
- * `CheckRun`.
- */
+/** Turns the options of a check into its model. */
 import { FaultlineError, requireKeys, requireKind, type Keys } from '../base/errors.ts';
 import { choiceKeys, modelOf, type Model } from '../protocol/model.ts';
 import { didYouMean } from '../protocol/nearest.ts';
 import { withProperties, type Protocol } from '../protocol/protocol.ts';
-import { auditOutcome } from './audit-outcome.ts';
-import { conclude } from './conclude.ts';
-import { ledgerOf } from './outcome-entries.ts';
-import { climbForWaits, entriesOfClimb } from '../searches/climb/adapter.ts';
 import { modesIn, requireCompatible } from '../searches/modes.ts';
-import type { AsyncCheckOptions, CheckOptions, FindingOptions } from '../searches/options.ts';
-import type { CheckResult } from './result.ts';
-import { PlainRun, type PlainRunOptions } from '../searches/plain/plain-run.ts';
-import { withAids } from './aids.ts';
-import { withBudgets } from '../engine/system/sources.ts';
+import type { AsyncCheckOptions, CheckOptions } from '../searches/options.ts';
 
 /**
  * The model that the options of a check choose.
@@ -57,35 +46,6 @@ function withOnly(protocol: Protocol, only: CheckOptions['only']): Protocol {
   );
 }
 
-/** A check by the plain search alone, which advances in slices. */
-export class CheckRun extends PlainRun {
-  readonly #options: FindingOptions;
-
-  /**
-   * @throws FaultlineError `FL303` or `FL305` for an invalid liveness property, `FL403` for a
-   *   checkpoint of a search that can't save one, `FL404` for processes that are not
-   *   interchangeable, `FL406` for a checkpoint of another model.
-   */
-  constructor(
-    model: Model,
-    options: Omit<CheckOptions, 'only' | 'timeMax'> & PlainRunOptions = {},
-  ) {
-    super(withBudgets(model, options.budgets), withAids(options));
-    this.#options = options;
-  }
-
-  /** The result. If the check has not ended, the result so far. */
-  result(): CheckResult {
-    const found = this.outcome();
-    const climb = found.bound && climbForWaits(found.model, found.bound.max, found.properties);
-    climb?.addSuspects(found.properties);
-    climb?.advance(Infinity);
-    const ledger = [...ledgerOf(found), ...(climb ? entriesOfClimb(climb) : [])];
-    const outcome = { ...found, ledger };
-    return conclude(outcome, auditOutcome(outcome, this.#options), this.#options);
-  }
-}
-
 /** The keys of {@link AsyncCheckOptions}. */
 const checkOptionKeys: Keys<AsyncCheckOptions> = {
   ...choiceKeys,
@@ -118,11 +78,7 @@ const checkOptionKeys: Keys<AsyncCheckOptions> = {
   isOutOfTime: true,
   isTimeUp: 'internal',
   reportsWholeSlices: 'internal',
-  timeUsed: 'internal',
-  isBrief: 'internal',
   mutant: 'internal',
-  agesFirst: 'internal',
-  endsAtProof: 'internal',
   isPauseDue: true,
   pause: true,
 };
