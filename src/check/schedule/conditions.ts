@@ -106,9 +106,8 @@ const conditions = {
   'the provers have left out moments': ({ check }) =>
     !check.variants.some(hasProver) && !check.isCoveredInBudgets && !check.isCoveredAtAllMoments,
   'a step tells half ticks apart': ({ check }) =>
-    check.variants.some(({ tellsHalfTicks }) => tellsHalfTicks) &&
-    check.gridsOf('finer grid').length <= 1 &&
-    check.gridsOf('finer grid')[0]?.isDecided !== true,
+    check.variants.some(({ tellsHalfTicks }) => tellsHalfTicks),
+  'a finer grid is complete': ({ check }) => check.gridsOf('finer grid')[0]?.isDecided === true,
 
   // The results so far.
   'only deadlocks and liveness are left': (variant) => {

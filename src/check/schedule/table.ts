@@ -214,7 +214,13 @@ export const searchTable = {
     proves: 'all states',
     stateCost: 1,
     needs: ['the provers have left out moments'],
-    work: { cases: [['a step tells half ticks apart', 'promising']], usually: 'brief' },
+    work: {
+      cases: [
+        ['a finer grid is complete', 'brief'],
+        ['a step tells half ticks apart', 'promising'],
+      ],
+      usually: 'widen',
+    },
   },
   'longer grid': {
     phase: 'bound',
