@@ -51,6 +51,7 @@ export class SharedSteps {
   readonly #passed = new Map<string, Set<readonly ChartPart[]>>();
 
   readonly #stepsMax: number;
+  #isReleased = false;
   /**
    * For each step that was cached since the last call of {@link mark}, a function that removes it.
    * Undefined if no mark is in effect.
@@ -96,8 +97,12 @@ export class SharedSteps {
     };
   }
 
-  /** Frees the steps. */
+  /**
+   * Ends the sharing. A table that still has a shared stepper then computes each step anew, so that
+   * an audit which repeats a step sees whether its result has changed.
+   */
   release(): void {
+    this.#isReleased = true;
     for (const process of this.#processes) steppers.delete(process);
   }
 
@@ -112,6 +117,7 @@ export class SharedSteps {
     const cached =
       (take: TakeStep): TakeStep =>
       (from, trigger) => {
+        if (this.#isReleased) return take(from, trigger);
         // The chart has turned out to read the order in which its states were entered, which the
         // cache keys leave out.
         if (ignoresOrder !== ignoresEntryOrder(process)) {
