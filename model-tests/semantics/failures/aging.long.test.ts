@@ -524,9 +524,9 @@ describe('A lease', () => {
     expect(traceOf(checked(protocol)).model.time.tick).toBe(1);
   });
 
-  it('keeps its counts in the library, which also finds the bug', async () => {
+  it('has the counts up to the horizon with the plain search, which also finds the bug', async () => {
     const { distinctStates } = checkSync(leasing({}), { time: { horizon: 12 } });
-    const result = await check(leasing({}));
+    const result = await check(leasing({}), { search: 'breadth-first' });
     expect(checkJson(result, { spec: '', seconds: 0 })).toMatchObject({
       verdict: 'holds',
       distinctStates,
@@ -534,7 +534,7 @@ describe('A lease', () => {
     });
     const late = looking((given) => ageOf(given) >= 150_000);
     expect(checkSync(late, { time: { horizon: 8 } }).verdict).toBe('holds in bounds');
-    for (const options of [{}, { search: 'auto' }, { symbolic: true }] as const)
+    for (const options of [{}, { search: 'breadth-first' }, { symbolic: true }] as const)
       expect((await check(late, options)).verdict).toBe('violated');
     expect(() => expectHolds(late)).toThrow('does not hold');
   });

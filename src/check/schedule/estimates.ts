@@ -21,7 +21,7 @@ const symbolicLeadFactor = 8;
 /** The symbolic search gets a longer trial if it finds this many times the states for its work. */
 const symbolicTrialFactor = 2;
 /**
- * In a finite model, a covering search that has done more than `workLimits.offer` is only favored
+ * In a finite model, a covering search that has done more than `workLimits.promising` is only favored
  * while its work is less than this fraction of all work on its variant.
  */
 const coveringFraction = 0.25;
@@ -93,7 +93,7 @@ function favorsCovering(variant: Variant): boolean {
     covering.knows('unbounded messages') &&
     !variant.hasOpen((property) => !isCoverable(property)) &&
     statesMinOf(variant) > plainStatesMax &&
-    covering.work < Math.max(workLimits.offer, coveringFraction * variant.work)
+    covering.work < Math.max(workLimits.promising, coveringFraction * variant.work)
   );
 }
 

@@ -23,6 +23,8 @@ import type { Variant } from './variant.ts';
 const shares = {
   /** A new prover gets nearly all the work, to show how fast it is. */
   trial: { weight: 40, isAwaited: true, isTrial: true },
+  /** The search has found a trace, which would be lost if the check ended before it is shortened. */
+  finding: { weight: 40, isAwaited: true },
   /** The search will most likely give the result. */
   full: { weight: 1, isAwaited: true },
   /** The prover is behind, but may still overtake the others. */
@@ -94,8 +96,7 @@ export function shareOf(search: ScheduledSearch): WorkShare | undefined {
   if (!isNamed && holds(row.unless ?? [], variant)) return undefined;
   if (isFirst ? isOutOfWork(search) : !isUsefulOn(id, variant)) return undefined;
   if (variant.timing === 'endless') return shareOfClimb(search);
-  // A trace that is still being shortened would be lost if the check ended now.
-  if (search.status.hasFinding === true) return shares.full;
+  if (search.status.hasFinding === true) return shares.finding;
   if (variant.timing === 'zones') return shareOfZones(search);
   if (row.proves === 'nothing') return shareOfWalks(search);
   return row.phase === 'bound' && !variant.isFurtherGrid
@@ -188,7 +189,7 @@ function shareOfWalks({ variant, id, status, work }: ScheduledSearch): WorkShare
 function shareOfClimb(search: ScheduledSearch): WorkShare {
   const { check } = search.variant;
   const { isRising, isFinal, isFlat } = search.fact('trend') ?? {};
-  if (search.status.hasFinding === true && wantsLongTraces(check)) return shares.full;
+  if (search.status.hasFinding === true && wantsLongTraces(check)) return shares.finding;
   const isDone = isFinal === true || (isFlat === true && !check.knows('growth'));
   const hasWaitsLeft = (search.fact('followed waits')?.count ?? 0) < check.cutOffWaits.length;
   const isBounded = restsOnChosenBound(check) || check.options.eventsMax !== undefined;
