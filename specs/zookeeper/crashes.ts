@@ -52,6 +52,7 @@ export const endingConnection = {
   setsWatch: ({ watch }: { readonly watch?: boolean }) => watch === true,
   watchEvents: ['nodeCreated', 'nodeDataChanged', 'nodeDeleted', 'nodeChildrenChanged'],
   expiryEvents: ['sessionExpired'],
+  lossEvent: 'connectionLoss',
 };
 
 function restoresIn(tree: Tree): readonly Restore[] {

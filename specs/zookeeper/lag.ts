@@ -69,8 +69,8 @@ interface Outcome {
  * advances all of them. Default fairness covers a promise, but no message fault or clock affects
  * it, so a follower can lag for any finite time.
  */
-export function laggingRole(own: Role): Partial<Role> {
-  const { chart, stimuliOf, chooseStimuli } = role(withLag(own.chart), {
+export function laggingRole(own: Role, deposedLeader: boolean): Partial<Role> {
+  const { chart, stimuliOf, chooseStimuli } = role(withLag(own.chart, deposedLeader), {
     stimuli: ({ context }) => catchUpsIn({ ...emptyTree, ...context }),
   });
   return {
@@ -101,7 +101,7 @@ const sentences = {
     `the follower of session ${event.session} applies a transaction`,
 };
 
-function withLag(chart: AnyStateMachine): AnyStateMachine {
+function withLag(chart: AnyStateMachine, deposedLeader: boolean): AnyStateMachine {
   // The user may have changed these actions, so they still run, under other names.
   const { answerRefusal: refuse, notifySessionEnd: notifyAtOnce } = chart.implementations.actions;
   const provided = chart.provide({
@@ -126,7 +126,10 @@ function withLag(chart: AnyStateMachine): AnyStateMachine {
       exists: read,
       getData: read,
       getChildren: read,
-      sync: [other, { guard: isBehind, actions: [catchUpFully, answerSync] }],
+      // A leader answers `sync` without asking a quorum, so a deposed one lags like a follower.
+      sync: deposedLeader
+        ? { guard: readsReplica, actions: answerSync }
+        : [other, { guard: isBehind, actions: [catchUpFully, answerSync] }],
       create: other,
       delete: other,
       setData: other,
@@ -179,7 +182,7 @@ function isBehind({ context, event }: Step<Received<Read | api.Sync>>): boolean 
   return isOpen(context, event) && backlogOf(context, event.session).length > 0;
 }
 
-function readsReplica(step: Step<Received<Read>>): boolean {
+function readsReplica(step: Step<Received<Read | api.Sync>>): boolean {
   return isLingering(step) || isBehind(step);
 }
 

@@ -229,6 +229,18 @@ export type Closed = { readonly type: 'closed' };
 export type SessionExpired = { readonly type: 'sessionExpired'; readonly session: number };
 
 /**
+ * A crash of the server has lost this request or its reply, so the request may or may not have
+ * taken effect. A chart only gets this message if it has a transition for `connectionLoss`.
+ *
+ * @example
+ * setup({ types: { events: {} as Received<ZooKeeperResponse | ConnectionLoss> } });
+ */
+export type ConnectionLoss<Value = string> = {
+  readonly type: 'connectionLoss';
+  readonly request: ZooKeeperRequest<Value>;
+};
+
+/**
  * The notification of a watch, which is sent only once: the node was created, deleted or changed,
  * or the directory has other nodes.
  */

@@ -56,6 +56,11 @@ export interface EnsembleOptions<Value = string> {
    */
   readonly staleReads?: boolean;
   /**
+   * Whether a session can be served by a leader that has been replaced and doesn't know it yet, so
+   * that a read can be stale even after `sync`; false by default.
+   */
+  readonly deposedLeader?: boolean;
+  /**
    * Whether `connect` restores the watches on children, and remembers which removed watches were on
    * missing nodes, as it does by default. If not, there are fewer states, but `setWatch` needs
    * `existed: false` for a watch on a missing node.
@@ -91,7 +96,7 @@ export function ensemble(options: EnsembleOptions): Role<EnsembleChart<string>, 
 export function ensemble(options: EnsembleOptions): Role {
   requireShape('ensemble() is called', options, optionsShape);
   const { sessionsMax, versions = false, shuffled = true, ordered = true } = options;
-  const { staleReads = true, remembersWatches = true } = options;
+  const { staleReads = true, deposedLeader = false, remembersWatches = true } = options;
   const chart = remembersWatches ? rememberingService : service;
   const declared = role(withSessionsMax(chart, sessionsMax), {
     input: inputFor(options),
@@ -107,7 +112,7 @@ export function ensemble(options: EnsembleOptions): Role {
   });
   return asServer(declared, {
     isOrdered: ordered,
-    ...(staleReads && { withLag: laggingRole }),
+    ...(staleReads && { withLag: (own) => laggingRole(own, deposedLeader) }),
     withRestarts: (own) => ({
       chart: withRestartingClients(own.chart),
       durable: [...own.durable, 'detached'],
@@ -253,6 +258,7 @@ const optionsShape = shape.refined(
     sessionsMax: optional(whole(0)),
     shuffled: optional(flag),
     staleReads: optional(flag),
+    deposedLeader: optional(flag),
     remembersWatches: optional(flag),
     ordered: optional(flag),
     resends: optional(flag),
@@ -275,6 +281,9 @@ function conflictIn(options: EnsembleOptions) {
   if (nodes.some(({ ephemeralOwner }) => (ephemeralOwner ?? 0) > clients.length)) {
     const fix = 'the first of "clients" has session 1, so add the owner there.';
     return { problem: 'an "ephemeralOwner" that is no session', fix };
+  }
+  if (options.deposedLeader === true && options.staleReads === false) {
+    return { problem: 'a "deposedLeader" without "staleReads"', fix: 'remove "staleReads".' };
   }
   if (versions !== true && nodes.some(({ version }) => version !== undefined)) {
     return { problem: 'the "version" of a node', fix: needsVersions };

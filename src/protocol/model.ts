@@ -239,8 +239,8 @@ export function modelForRuns(protocol: Protocol, choices: ModelChoices = {}): Mo
   if (choices.mutation !== undefined) {
     validateMutation(choices.mutation, { ...mutation?.charts, ...mutation?.durable }, roles);
   }
-  const processes = Object.entries(roles).flatMap(([name, role]) =>
-    processesOf(name, roleUnder(wanted.faults, name, role), mutation),
+  const processes = Object.keys(roles).flatMap((name) =>
+    processesOf(name, roleUnder(wanted.faults, time, name, roles), mutation),
   );
   const { network, faults, included } = withoutIncluded({
     ...wanted,
@@ -389,8 +389,9 @@ function startsOf(
 export function withServersUnder(model: Model, faults: Faults): Model {
   const { protocol, parameters } = model;
   const mutation = model.mutation === undefined ? undefined : protocol.mutations[model.mutation];
-  const processes = Object.entries(rolesForModel(protocol, parameters)).flatMap(([name, role]) =>
-    processesOf(name, roleUnder(faults, name, role), mutation),
+  const roles = rolesForModel(protocol, parameters);
+  const processes = Object.keys(roles).flatMap((name) =>
+    processesOf(name, roleUnder(faults, model.time, name, roles), mutation),
   );
   return { ...model, processes };
 }

@@ -5,7 +5,7 @@
 import type { NamedStimulus } from './stimulus-objects.ts';
 import type { AnyStateMachine } from 'xstate';
 import { FaultlineError } from '../base/errors.ts';
-import { isInScope, limitOf, type Faults } from './faults.ts';
+import { isInScope, limitOf, type Faults, type Time } from './faults.ts';
 import type { RoleLogRules } from './log-rules.ts';
 import type { ParameterValues } from './parameters.ts';
 import type { Program } from './program.ts';
@@ -101,27 +101,49 @@ export interface ProcessDeclaration {
 }
 
 /**
- * Adapts a role to a model's faults: a ready-made server gets the rules for restarts and crashes
+ * Adapts the role `name` to a model's faults: a ready-made server gets the rules for restarts and crashes
  * only if these can happen.
  */
-export function roleUnder({ crash }: Faults, name: string, role: Role): Role {
+export function roleUnder({ crash }: Faults, time: Time, name: string, roles: RoleRecord): Role {
+  const role = roles[name]!;
   const { server } = role;
   if (server === undefined) return role;
   const mayRestart = crash?.restart === true;
-  const mayCrash =
-    limitOf(crash) > 0 && idsOf(name, role).some((id) => isInScope(crash!, { id, role: name }));
+  const crashing = crashingRoles(crash, roles);
+  const mayCrash = crashing.includes(name);
   const isCurrent = !hasEarlierRules(role);
-  let changed = role;
-  if (isCurrent) changed = { ...role, ...server.withLag?.(role) };
-  if (mayCrash && mayRestart && isCurrent)
-    changed = { ...changed, ...server.withCrashes?.(changed as never) };
+  const isLatest = isCurrent && role.rules === undefined;
   const closes = mayRestart && noticesRestarts(server);
-  if (closes) changed = { ...changed, ...server.withRestarts!(changed) };
-  const connection = mayCrash && server.isOrdered ? server.connection : undefined;
+  const changes = [
+    isCurrent && server.withLag,
+    isCurrent && mayCrash && mayRestart && server.withCrashes,
+    isLatest && time.timeouts === 'timed' && server.withOutages,
+    isLatest && crashing.some((one) => !roles[one]!.server) && server.withDeadClients,
+    closes && server.withRestarts,
+  ];
+  let changed = changes.reduce(
+    (own, change) => (change ? { ...own, ...change(own as never) } : own),
+    role,
+  );
+  const connection = mayCrash ? connectionOf(server, isLatest) : undefined;
   const lateRequests = closes && isCurrent ? server.lateRequests : undefined;
   changed = { ...changed, server: { ...changed.server!, connection, lateRequests } };
   if (connection) changed = withEndingConnections(changed, connection);
   return lateRequests ? withoutLateReplies(changed, lateRequests) : changed;
+}
+
+/** The names of the roles with a process that can crash. */
+function crashingRoles(crash: Faults['crash'], roles: RoleRecord): readonly string[] {
+  if (limitOf(crash) === 0) return [];
+  return Object.keys(roles).filter((role) =>
+    idsOf(role, roles[role]!).some((id) => isInScope(crash!, { id, role })),
+  );
+}
+
+/** The connections that a server's crash ends. Under earlier rules, no client hears of that. */
+function connectionOf({ isOrdered, connection }: ServerTraits, isLatest: boolean) {
+  if (!isOrdered || connection === undefined) return undefined;
+  return isLatest ? connection : { ...connection, lossEvent: undefined };
 }
 
 /**
@@ -132,7 +154,7 @@ export function hasEarlierRules(
   role: Pick<ProcessDeclaration, 'rules' | 'revivesSessions'>,
 ): boolean {
   const { rules, revivesSessions } = role;
-  return (rules !== undefined && rules !== 'beforeLag') || revivesSessions === true;
+  return ![undefined, 'beforeOutages', 'beforeLag'].includes(rules) || revivesSessions === true;
 }
 
 function idsOf(name: string, { count }: Role): readonly ProcessId[] {

@@ -42,6 +42,11 @@ export interface ConnectionTraits {
    * because the client's next heartbeat would get the same report.
    */
   readonly expiryEvents?: readonly string[];
+  /**
+   * The type of the message with which a client library reports that a crash has lost a request or
+   * its reply: see {@link lossReport}.
+   */
+  readonly lossEvent?: string | undefined;
 }
 
 /** A message or another event, of which the rules for server crashes read only the type. */
@@ -109,6 +114,22 @@ function addingRequests(connection: ConnectionTraits): NonNullable<ProcessPolicy
  */
 export function requestOf(message: EventObject): EventObject | undefined {
   return (message as { readonly [requestField]?: EventObject })[requestField];
+}
+
+/**
+ * The message that a client gets if a crash loses this request or its reply. Only a chart that
+ * names the message gets one. For any other chart, it would only add states.
+ */
+export function lossReport(
+  { lossEvent: type }: ConnectionTraits,
+  client: { readonly id: ProcessId; readonly chart: AnyStateMachine },
+  lost: EventObject | undefined,
+): (EventObject & { readonly to: ProcessId; readonly request: EventObject }) | undefined {
+  if (type === undefined || lost === undefined || !client.chart.events.includes(type))
+    return undefined;
+  if (lost.type === restoreWatches || 'fromEarlierLife' in lost) return undefined;
+  const { from: _from, to: _to, ...request } = lost as Envelope;
+  return { type, to: client.id, request };
 }
 
 /** A message in a queue from a crashed server that can be lost now. */

@@ -59,6 +59,12 @@ export interface ServerTraits {
    * no lag.
    */
   readonly withLag?: ((role: Role) => Partial<Role>) | undefined;
+  /** Changes the role in a timed model, so that its failovers take time. */
+  readonly withOutages?: ((role: Role) => Partial<Role>) | undefined;
+  /** Changes the role if a client can crash, so that the server can notice the closed socket. */
+  readonly withDeadClients?: ((role: Role) => Partial<Role>) | undefined;
+  /** The type of a stimulus that is only possible while the process in its `client` is down. */
+  readonly deadClientStimulus?: string;
   /** The hidden timers that end a failure, such as a failover. They fire under any fairness. */
   readonly recoveryTimers?: readonly string[];
   /**
@@ -136,6 +142,7 @@ export interface ServerTraits {
 /**
  * An earlier version of the ready-made servers. From the newest, these are the versions before:
  *
+ * - a failover took time, a dead client's pop could end, and clients heard of lost connections
  * - replicas and watches could lag, calls could overtake each other, and ties came in any order
  * - requests could run late, and heartbeats had an interval
  * - a server's crash ended its connections
@@ -144,6 +151,7 @@ export interface ServerTraits {
  * - the option `ordered`
  */
 export type ServerVersion =
+  | 'beforeOutages'
   | 'beforeLag'
   | 'beforeLateRequests'
   | 'beforeCrashes'
@@ -249,6 +257,14 @@ export function isConnection(model: Wiring, { from, to }: Ends): boolean {
  * affects this message.
  */
 export const connectionClosed = { type: 'connectionClosed' } as const;
+
+/** The client that must be down for a stimulus of this process. Undefined for most stimuli. */
+export function deadClientOf(
+  { server }: { readonly server?: ServerTraits },
+  stimulus: EventObject & { readonly client?: unknown },
+): ProcessId | undefined {
+  return stimulus.type === server?.deadClientStimulus ? (stimulus.client as ProcessId) : undefined;
+}
 
 /** The servers at which a restart of this process closes a connection. */
 export function serversOf(model: Wiring, client: ProcessId): readonly ProcessId[] {

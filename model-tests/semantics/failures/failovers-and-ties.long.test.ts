@@ -123,7 +123,8 @@ describe('A failover of Redis', () => {
   });
 
   it('can refuse a lock to its holder, unless the client reads the owner', () => {
-    expect(outcomesOf(server, { one: [{ type: 'set', token }] }, timed)).toEqual(['1', 'nil']);
+    // The fencing token is 2 if the outage outlasts the first lock.
+    expect(outcomesOf(server, { one: [{ type: 'set', token }] }, timed)).toEqual(['1', '2', 'nil']);
     expect(outcomesOf(server, { one: [command('SET', 'k', 'one', 'NX', 'GET')] })).toEqual([
       'null',
       'one',

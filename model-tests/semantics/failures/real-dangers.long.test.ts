@@ -467,8 +467,8 @@ describe('The stamp of the rules', () => {
         earlierServerNotes(replayTrace(protocol, { ...file, serverRules }).model),
       ).toHaveLength(1);
     expect(() => replayTrace(protocol, { ...file, serverRules: 6 })).toThrow('FL503');
-    expect(() => replayTrace(protocol, { ...file, serverRules: 8 })).toThrow(
-      'only knows versions 1 to 7',
+    expect(() => replayTrace(protocol, { ...file, serverRules: 9 })).toThrow(
+      'only knows versions 1 to 8',
     );
   });
 
@@ -489,6 +489,6 @@ describe('The stamp of the rules', () => {
       restartOf('server'),
     );
     const [found] = checkSync(resending).properties;
-    expect(traceToJson(found!.trace!, { spec: 'a', property: found! }).serverRules).toBe(7);
+    expect(traceToJson(found!.trace!, { spec: 'a', property: found! }).serverRules).toBe(8);
   });
 });

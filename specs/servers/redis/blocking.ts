@@ -1,5 +1,7 @@
-import { FaultlineError, type ProcessId } from '#faultline';
+import { alterChart, FaultlineError, type ProcessId } from '#faultline';
+import type { Role } from '#faultline/internal';
 import type { Keyspace, RedisArgs } from './commands.ts';
+import { redisAction, withMoreFailures, type RedisContext } from './datasets.ts';
 
 /** A `BLPOP` or `BRPOP` that waits for a value. */
 export interface BlockedPop {
@@ -60,3 +62,32 @@ export function* readyPops(keys: Keyspace, blocked: readonly BlockedPop[]): Iter
     }
   }
 }
+
+/** Redis notices that the socket of a blocked client has closed. */
+export interface RedisHangUp {
+  readonly type: 'hangUp';
+  readonly client: ProcessId;
+}
+
+/**
+ * The changes to a role whose clients can crash. If only a client's process dies, Redis soon ends
+ * its pop. If its machine dies, Redis goes on to pop a value for it. So `hangUp` need never occur.
+ */
+export function hangingUpRole(own: Role): Partial<Role> {
+  const chart = alterChart(own.chart, { on: { hangUp: { actions: hangUp } } });
+  return {
+    ...withMoreFailures({ ...own, chart }, 'hangUp', hangUpsIn),
+    ...(own.server && { server: { ...own.server, deadClientStimulus: 'hangUp' } }),
+  };
+}
+
+function hangUpsIn({ blocked = [] }: Partial<RedisContext>): readonly RedisHangUp[] {
+  const clients = new Set(blocked.map(({ from }) => from));
+  return [...clients].map((client) => ({ type: 'hangUp', client }));
+}
+
+const hangUp = redisAction<RedisHangUp>(({ context: { blocked = [] }, event, enqueue }) => {
+  const ended = blocked.filter(({ from }) => from === event.client);
+  for (const { timer } of ended) if (timer !== undefined) enqueue.cancel(timer);
+  enqueue.assign({ blocked: blocked.filter((pop) => !ended.includes(pop)) });
+});

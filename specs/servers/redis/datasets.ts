@@ -1,4 +1,11 @@
-import { enqueueActions, type AnyEventObject, type EventObject } from 'xstate';
+import { role, type ProcessId } from '#faultline';
+import type { Role } from '#faultline/internal';
+import {
+  enqueueActions,
+  type AnyEventObject,
+  type AnyStateMachine,
+  type EventObject,
+} from 'xstate';
 import type { BlockedPop } from './blocking.ts';
 import { keyTimer, type RedisEntry, type RedisWatches } from './commands.ts';
 import type { OldPrimary } from './old-primary.ts';
@@ -44,6 +51,8 @@ export interface RedisContext extends RedisDataset {
   readonly oldPrimary?: OldPrimary;
   /** The connections that a failover breaks while they have requests without a reply. */
   readonly unanswered?: readonly BrokenConnection[];
+  /** During the outage of a failover, the clients that have found the new primary. */
+  readonly reconnected?: Readonly<Record<ProcessId, true>> | undefined;
   /**
    * The failure that hits the next request. A stimulus can't name its client, because a server
    * doesn't know its clients.
@@ -80,6 +89,20 @@ export type RedisStep = Pick<Parameters<Collect<EventObject>>[0], 'context' | 'e
  */
 export function redisAction<Event extends EventObject = EventObject>(collect: Collect<Event>) {
   return enqueueActions(collect);
+}
+
+/** The changes to a role that also has the failures `type`, which depend on its context. */
+export function withMoreFailures(
+  own: Role,
+  type: string,
+  failuresIn: (context: Partial<RedisContext>) => readonly EventObject[],
+): Partial<Role> {
+  const { chart, stimuliOf, chooseStimuli } = role<AnyStateMachine>(own.chart, {
+    // A check warns if `stimuli` reads a field that the context never has, so the optional fields
+    // are read from a copy.
+    stimuli: (process) => [...own.stimuliOf(process), ...failuresIn({ ...process.context })],
+  });
+  return { chart, stimuliOf, chooseStimuli, failures: [...(own.failures ?? []), type] };
 }
 
 /**

@@ -22,6 +22,7 @@ import {
   breakConnections,
   disconnectStimuli,
   hasUnanswered,
+  isCutOff,
   sendToPrimary,
   withReconnects,
   type RedisDisconnect,
@@ -69,7 +70,7 @@ interface FailoverOptions {
  * states finite.
  *
  * Source: Redis 2025, "Redis replication".
- * Left out: `WAIT`, and the time that a failover takes.
+ * Left out: `WAIT`. In a timed model, `outages.ts` adds the time that a failover takes.
  *
  * @param serve - The action that handles watches and blocked clients after a failover.
  */
@@ -83,7 +84,7 @@ export function withFailovers(chart: typeof server, serve: unknown, options: Fai
         { guard: keepsOldPrimary, actions: keepOldPrimary },
         {
           target: '.starting',
-          actions: [promoteReplica, breakConnections(options.resends), serve],
+          actions: [promoteReplica, breakConnections(options.resends), 'startOutage', serve],
         },
       ],
       useOldPrimary: {
@@ -91,7 +92,8 @@ export function withFailovers(chart: typeof server, serve: unknown, options: Fai
       },
     },
   });
-  return withRouting(replicated, options);
+  const instant = replicated.provide({ actions: { startOutage: redisAction(() => undefined) } });
+  return withRouting(instant, options);
 }
 
 /** A server whose failovers only lose writes, for the links of earlier versions. */
@@ -144,6 +146,7 @@ function needsRouting(step: {
   if (
     context.nextFailure === undefined &&
     !hasUnanswered(context, event.from) &&
+    !isCutOff(context, event.from) &&
     hasLeft(context, event.from)
   )
     return false;

@@ -31,6 +31,13 @@ export interface BrokenConnection {
    * and new requests wait for it.
    */
   readonly timer?: string;
+  /** Whether the client still looks for the new primary. Its `timer` only starts after that. */
+  readonly isOffline?: true;
+}
+
+/** Whether a client hasn't found the new primary yet: see `outages.ts`. */
+export function isCutOff({ reconnected }: RedisContext, client: ProcessId): boolean {
+  return reconnected !== undefined && !Object.hasOwn(reconnected, client);
 }
 
 /** Whether a client gets no replies. */
@@ -104,6 +111,11 @@ export function sendToPrimary(
 ): void {
   const { unanswered = [], nextFailure } = step.context;
   const broken = unanswered.find((one) => one.from === from);
+  if (broken === undefined && isCutOff(step.context, from)) {
+    const [timer = ''] = freeTimers(unanswered);
+    setUnanswered(step, [...unanswered, { from, requests, timer, isOffline: true }]);
+    return;
+  }
   if (broken !== undefined) {
     const longer = { ...broken, requests: [...broken.requests, ...requests] };
     setUnanswered(step, unanswered.with(unanswered.indexOf(broken), longer));
@@ -126,16 +138,24 @@ export function breakConnections(resends: boolean) {
     for (const { timer } of ended) if (timer !== undefined) enqueue.cancel(timer);
     if (ended.length > 0)
       enqueue.assign({ blocked: blocked.filter((pop) => !ended.includes(pop)) });
-    setUnanswered(step, resends ? withTimers(unanswered) : []);
+    // Even a library that resends nothing sends the requests that have waited for a connection.
+    const kept = unanswered.filter(({ timer }) => resends || timer !== undefined);
+    setUnanswered(step, withTimers(kept));
   });
 }
 
-/** Numbers keep the names of symmetric clients out of the timers. */
 function withTimers(connections: readonly BrokenConnection[]): readonly BrokenConnection[] {
-  const free = connections
-    .map((_, index) => `reconnect ${index + 1}`)
-    .filter((id) => connections.every(({ timer }) => timer !== id));
+  const free = freeTimers(connections);
   return connections.map((one) => ({ ...one, timer: one.timer ?? free.shift() ?? '' }));
+}
+
+/**
+ * Enough unused timers for these connections and one more. Numbers keep the names of symmetric
+ * clients out of the timers.
+ */
+function freeTimers(connections: readonly BrokenConnection[]): string[] {
+  const all = Array.from({ length: connections.length + 1 }, (_, at) => `reconnect ${at + 1}`);
+  return all.filter((id) => connections.every(({ timer }) => timer !== id));
 }
 
 const reconnect = redisAction<{ readonly type: 'reconnect'; readonly timer: string }>((step) => {
@@ -171,12 +191,12 @@ const restartTimers = redisAction(({ context, enqueue }) => {
  * Changes the broken connections, and keeps a timer running for the next step of each: the
  * failover, or the reconnect.
  */
-function setUnanswered(
+export function setUnanswered(
   { context, enqueue }: RedisStep,
   unanswered: readonly BrokenConnection[],
 ): void {
   const timersOf = (all: readonly BrokenConnection[] = []) =>
-    new Set(all.map(({ timer = 'promotion' }) => timer));
+    new Set(all.filter(({ isOffline }) => !isOffline).map(({ timer = 'promotion' }) => timer));
   const was = timersOf(context.unanswered);
   const is = timersOf(unanswered);
   enqueue.assign({ unanswered });

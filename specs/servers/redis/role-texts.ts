@@ -1,8 +1,10 @@
 import type { EventObject } from 'xstate';
+import type { RedisHangUp } from './blocking.ts';
 import type { RedisEntry, RedisValue } from './commands.ts';
 import type { RedisDataset } from './datasets.ts';
 import type { RedisCatchUp, RedisFailover } from './failover.ts';
 import type { OldPrimary } from './old-primary.ts';
+import type { RedisFindPrimary } from './outages.ts';
 import type { RedisDisconnect } from './reconnects.ts';
 import { redisSentences } from '../../redis-lock/lab/looks.ts';
 import type { RedisRequest, RedisResponse } from './role.ts';
@@ -102,6 +104,8 @@ interface Step<Event = EventObject> {
 export const redisTimerSentences = {
   ttl: redisSentences.ttl,
   'blocked *': () => 'a blocking pop times out',
+  hangUp: ({ process, event }: Step<RedisHangUp>) =>
+    `${process} notices that ${event.client} is gone, and ends its blocking pop`,
   'ttl *': ({ event }: Step) => `${event.type.slice('ttl '.length)} expires`,
 };
 
@@ -109,6 +113,7 @@ export const redisTimerSentences = {
 export const redisCopySentences = {
   save: ({ process }: Step) => `${process} saves a snapshot`,
   'blocked *': redisTimerSentences['blocked *'],
+  hangUp: redisTimerSentences.hangUp,
   // The server may have extended or deleted the key, so that it only expires at a replica.
   'ttl*': ({ event }: Step) =>
     `a time to live of ${/ (.*)/s.exec(event.type)?.[1] ?? 'the lock'} ends`,
@@ -131,6 +136,7 @@ export const redisCopySentences = {
   promotion: ({ process }: Step) => `${process} fails over to its replica`,
   disconnect: ({ process, event: { client } }: Step<RedisDisconnect>) =>
     `${process} starts to fail over, so ${client ?? 'its next client'} gets no reply`,
+  findPrimary: ({ event }: Step<RedisFindPrimary>) => `${event.client} finds the new primary`,
   'reconnect *': () => 'a client library resends a request',
   useOldPrimary: ({ process }: Step) => `the next request goes to the old primary of ${process}`,
 };

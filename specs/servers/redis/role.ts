@@ -3,6 +3,7 @@ import { asServer, requireShape, shape } from '#faultline/internal';
 import type { Received, Sent } from '#faultline';
 import type { LateClosing, Role, ServerChart } from '#faultline/internal';
 import type { AnyStateMachine, EmittedFrom, EventObject } from 'xstate';
+import { hangingUpRole } from './blocking.ts';
 import { dataCommand, redisWords, singleCommand } from './commands.ts';
 import type { RedisArgs, RedisValue } from './commands.ts';
 import { changeDatasets, datasetOf, expiriesIn, redisAction } from './datasets.ts';
@@ -10,6 +11,7 @@ import type { RedisContext } from './datasets.ts';
 import { failoverStimuli, withAgingLock, withFailovers, withPlainFailovers } from './failover.ts';
 import type { RedisCatchUp, RedisFailover } from './failover.ts';
 import { forgetAtOldPrimary, type RedisUseOldPrimary } from './old-primary.ts';
+import { outageRole } from './outages.ts';
 import { forgetUnanswered, isDisconnected, type RedisDisconnect } from './reconnects.ts';
 import {
   redisChangeTexts,
@@ -181,7 +183,9 @@ export function redis<const Count extends number | undefined = undefined>(
     ...(failovers > 0 && {
       recoveryTimers: ['promotion', 'reconnect *'],
       chartBeforeLag: withPlainFailovers,
+      withOutages: outageRole,
     }),
+    withDeadClients: hangingUpRole,
     withRestarts: (own) => ({
       chart: alterChart(own.chart, {
         on: {

@@ -4,6 +4,7 @@
  */
 import type { Model } from '../../protocol/model.ts';
 import {
+  lossReport,
   lostReplies,
   requestLosses,
   requestOf,
@@ -13,7 +14,7 @@ import {
 } from '../../protocol/server-crashes.ts';
 import { serverTraits } from '../../protocol/server.ts';
 import type { EventData } from '../system/action.ts';
-import { isClosing } from './reference-servers.ts';
+import { isClosed, isClosing } from './reference-servers.ts';
 import {
   newMessage,
   queuedMessageOf,
@@ -60,7 +61,8 @@ function crashLossesOf(
   const messages = queue.map(({ message }) => message);
   if (ofSender === undefined) {
     const ofReceiver = serverTraits(model, to)?.connection;
-    if (!ofReceiver || !mayRestart || !isDown(to) || isClosing(model, queued)) return [];
+    if (!ofReceiver || !isDown(to) || isClosing(model, queued)) return [];
+    if (!mayRestart && reportOf(model, queued) === undefined) return [];
     const losses = requestLosses(ofReceiver, messages, queue.indexOf(queued));
     return losses.filter((loss) => loss === 'lost' || !isDown(from));
   }
@@ -85,10 +87,34 @@ export function lostInCrash(
   const { from, to, message } = queued;
   const rest = { ...state, inFlight: state.inFlight.filter((other) => other !== queued) };
   const isReply = serverTraits(model, from)?.connection !== undefined;
-  if (action.inCrash === 'lost')
-    return isReply ? suspecting(model, rest, to, from) : suspecting(model, rest, from, to);
+  if (action.inCrash === 'lost') {
+    const report = reportOf(model, queued);
+    if (isReply) {
+      const replace = (one: ReferenceMessage) =>
+        one === queued ? { ...one, message: report!.message, key: report!.key } : one;
+      const inFlight = report ? state.inFlight.map(replace) : rest.inFlight;
+      return suspecting(model, { ...state, inFlight }, to, from);
+    }
+    const reports = report && !isClosed(model, state, to, from) ? [report] : [];
+    return suspecting(model, { ...rest, inFlight: [...rest.inFlight, ...reports] }, from, to);
+  }
   if (isReply) return withResent(model, rest, to, { ...requestOf(message)!, to: from });
   return { ...rest, inFlight: [...rest.inFlight, newMessage(model, from, { ...message, to })] };
+}
+
+/** The message that tells a client that a crash has lost this request or reply, if it gets one. */
+function reportOf(
+  model: Model,
+  { from, to, message }: ReferenceMessage,
+): ReferenceMessage | undefined {
+  const isReply = serverTraits(model, from)?.connection !== undefined;
+  const [server, client] = isReply ? [from, to] : [to, from];
+  const report = lossReport(
+    serverTraits(model, server)!.connection!,
+    model.processes.find(({ id }) => id === client)!,
+    isReply ? requestOf(message) : message,
+  );
+  return report && newMessage(model, server, { ...report });
 }
 
 /**

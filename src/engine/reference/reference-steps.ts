@@ -5,7 +5,7 @@
 import type { Model } from '../../protocol/model.ts';
 import { emptyDisk, nonceType, restartInput } from '../../protocol/role.ts';
 import { canonical, isSameData } from '../../protocol/plain-data.ts';
-import { networkBetween } from '../../protocol/server.ts';
+import { deadClientOf, networkBetween } from '../../protocol/server.ts';
 import type { LocalState } from '../statechart/local-state.ts';
 import { publicStart, publicStep, stepReading } from './public-step.ts';
 import type { LocalStep } from '../statechart/local-step.ts';
@@ -204,7 +204,7 @@ export function startedStep(
     }
     case 'stimulus': {
       const process = awake(state, action.process);
-      if (process === undefined || !isStimulus(process, action.event)) return undefined;
+      if (process === undefined || !isStimulus(state, process, action.event)) return undefined;
       const event = declaredName(process.declaration, action.event);
       const next = chartStep(model, state, process, { kind: 'event', event });
       if (!next.step.taken) return undefined;
@@ -307,7 +307,13 @@ function stepOf(
   return { state: { ...state, processes }, process: watching, step, durable, readsClock };
 }
 
-function isStimulus({ declaration, state }: ReferenceProcess, event: EventData): boolean {
+function isStimulus(
+  { processes }: ReferenceState,
+  { declaration, state }: ReferenceProcess,
+  event: EventData,
+): boolean {
+  const dead = deadClientOf(declaration, event);
+  if (processes.some((one) => one.declaration.id === dead && one.wake === undefined)) return false;
   // The nonces of a real process are random, so no model declares them.
   if (event.type === nonceType) return true;
   // A model doesn't declare the values that real clients send, so any stimulus in a log is

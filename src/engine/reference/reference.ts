@@ -9,7 +9,7 @@ import { hasClocks, type Model } from '../../protocol/model.ts';
 import { emptyDisk } from '../../protocol/role.ts';
 import { hears } from '../statechart/chart.ts';
 import { canonical } from '../../protocol/plain-data.ts';
-import { deliversDuplicate, networkBetween } from '../../protocol/server.ts';
+import { deadClientOf, deliversDuplicate, networkBetween } from '../../protocol/server.ts';
 import { candidateLosses, lostInCrash } from './reference-crashes.ts';
 import { failingTimers } from './reference-failures.ts';
 import { withHeartbeats } from './reference-heartbeats.ts';
@@ -214,15 +214,19 @@ export class Reference {
 
   /**
    * The actions of a process that could be enabled, or those of the network if `process` is null.
-   * {@link stepsAmong} adds their variants. @internal
+   * {@link stepsAmong} adds their variants. A server's stimulus about a dead client counts as an
+   * action of that client, because it depends on the client's state. @internal
    */
   candidatesOf(state: ReferenceState, process: string | null): readonly Action[] {
     if (process === null) return networkActions(this.#model);
-    return candidatesOf(this.#model, this.#names, {
+    const all = candidatesOf(this.#model, this.#names, {
       ...state,
-      processes: state.processes.filter(({ declaration }) => declaration.id === process),
+      processes: state.processes.filter(
+        ({ declaration: { id, server } }) => id === process || server?.deadClientStimulus,
+      ),
       inFlight: state.inFlight.filter(({ to }) => to === process),
     });
+    return all.filter((action) => actorOf(this.#model, action) === process);
   }
 
   /**
@@ -388,6 +392,12 @@ function candidatesOf(model: Model, names: TimerNames, state: ReferenceState): r
     ];
   });
   return [...byNetwork, ...byProcess];
+}
+
+function actorOf({ processes }: Model, action: Action): string | undefined {
+  if (action.kind !== 'stimulus') return 'process' in action ? action.process : undefined;
+  const declaration = processes.find(({ id }) => id === action.process)!;
+  return deadClientOf(declaration, action.event) ?? action.process;
 }
 
 function networkActions({ faults: { partition }, processes }: Model): readonly Action[] {

@@ -3,6 +3,7 @@
  * `server-crashes.ts`.
  */
 import {
+  lossReport,
   lostReplies,
   requestLosses,
   requestOf,
@@ -57,27 +58,54 @@ export function crashLossMoves(
   const mayRestart = faults.crash?.restart === true;
   if (ofSender === undefined) {
     const isDown = onlyIfUp(stateSlots, to, false);
+    const reports = queue.map((request) => lossReport(ofReceiver!, processes[from]!, request));
     const losingRequest = (at: number, loss: CrashLoss): Move => {
-      if (loss === 'lost') return losing(at, loss, [isDown, ...stateSlots.suspectAt(from, [to])]);
+      if (loss === 'lost') {
+        const reporting = reportingEffects(stateSlots, to, from, reports[at]);
+        return losing(at, loss, [isDown, ...stateSlots.suspectAt(from, [to]), ...reporting]);
+      }
       const later = [...items.toSpliced(at, 1), stateSlots.messageTable.itemOf(messages[at]!)];
       const own = stateSlots.queueValue(slot, channel.holding(value, later));
       return { ...losing(at, loss, [isDown, onlyIfUp(stateSlots, from, true)]), own };
     };
     return items.flatMap((item, at) =>
-      mayRestart && !isClosingItem(stateSlots, item)
+      (mayRestart || reports[at]) && !isClosingItem(stateSlots, item)
         ? requestLosses(ofReceiver!, queue, at).map((loss) => losingRequest(at, loss))
         : [],
     );
   }
-  return lostReplies(ofSender, queue, mayRestart).map(({ at, loss, endsWatches }) =>
-    losing(at, loss, [
+  return lostReplies(ofSender, queue, mayRestart).map(({ at, loss, endsWatches }) => {
+    const move = losing(at, loss, [
       onlyIfUp(stateSlots, from, false),
       ...(endsWatches ? [onlyUnrestored(stateSlots, to, from)] : []),
       ...(loss === 'resent'
         ? [onlyIfUp(stateSlots, to, true), resending(stateSlots, to, from, requestOf(queue[at]!)!)]
         : stateSlots.suspectAt(to, [from])),
-    ]),
-  );
+    ]);
+    const report = lossReport(ofSender, processes[to]!, requestOf(queue[at]!));
+    if (loss === 'resent' || report === undefined) return move;
+    const { messageTable } = stateSlots;
+    const item = messageTable.itemLike(items[at]!, messageTable.number(from, report));
+    return {
+      ...move,
+      own: stateSlots.queueValue(slot, channel.holding(value, items.with(at, item))),
+    };
+  });
+}
+
+/** The effect that tells a client of its lost request, if there is a report. */
+function reportingEffects(
+  stateSlots: StateSlots,
+  server: number,
+  client: number,
+  report: ReturnType<typeof lossReport>,
+): readonly Effect[] {
+  if (report === undefined) return [];
+  const { messageTable } = stateSlots;
+  const item = messageTable.itemOf(messageTable.number(server, report));
+  const { slot, channel } = stateSlots.channelFrom(server, client, 0);
+  const push = (value: number) => stateSlots.queueValue(slot, channel.push(value, item));
+  return [stateSlots.effect(`report ${item}`, slot, push)];
 }
 
 /**
@@ -105,7 +133,7 @@ function resending(
  * An effect that only tests the state: the process must be up if `isUp` is true, and down
  * otherwise.
  */
-function onlyIfUp(stateSlots: StateSlots, index: number, isUp: boolean): Effect {
+export function onlyIfUp(stateSlots: StateSlots, index: number, isUp: boolean): Effect {
   const table = stateSlots.processes[index]!;
   const test = (value: number) =>
     table.local(stateSlots.pair(index, value).local).alive === isUp ? value : disabled;

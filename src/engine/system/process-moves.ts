@@ -4,12 +4,13 @@
  */
 import { faultKindsOn, type FaultKindOn } from '../../protocol/faults.ts';
 import { emptyDisk } from '../../protocol/role.ts';
+import { deadClientOf } from '../../protocol/server.ts';
 import type { Timer } from '../statechart/local-state.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 import { accurateTimeout, awaitedBy } from './accurate-timeouts.ts';
 import { amnesia, restart } from './chart-steps.ts';
 import { closingEffects, markingEffects } from './connections.ts';
-import { resendingEffects } from './crash-losses.ts';
+import { onlyIfUp, resendingEffects } from './crash-losses.ts';
 import type { Effect, Move } from './move-arena.ts';
 import type { ProcessStep, ProcessSteps } from './process-steps.ts';
 import type { Pair } from './state-slots.ts';
@@ -91,9 +92,22 @@ export class ProcessMoves {
       const outcome = table.take(local, trigger);
       if (!outcome.step.taken) continue;
       const action = this.#actionOn(index, local, trigger);
-      const before = this.#spending({ index, local, outcome, action });
+      const spending = this.#spending({ index, local, outcome, action });
+      const condition = this.#conditionOf(index, trigger);
+      const before = condition === undefined ? spending : [condition, ...(spending ?? [])];
       append(moves, this.#steps.movesOf({ index, local, outcome, inbox, action, before }));
     }
+  }
+
+  /** The test that a client is down, if a server's stimulus needs that. */
+  #conditionOf(index: number, trigger: Trigger): Effect | undefined {
+    const { stateSlots } = this.#steps;
+    const { processes } = stateSlots.model;
+    const dead =
+      trigger.kind === 'event' ? deadClientOf(processes[index]!, trigger.event) : undefined;
+    if (dead === undefined) return undefined;
+    const client = processes.findIndex(({ id }) => id === dead);
+    return onlyIfUp(stateSlots, client, false);
   }
 
   /**

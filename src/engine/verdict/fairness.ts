@@ -99,8 +99,8 @@ function fairRecoveries(model: Model, fairness: readonly Fairness[]): readonly P
   if (fairness.length === 0) return [];
   const isMissing = (kind: ActionClass['kind']) =>
     !fairness.some(({ of }) => of.kind === kind && Object.keys(of).length === 1);
-  return model.processes.flatMap(({ id: process, server }) => [
-    ...(server?.withLag && isMissing('answer') ? [weak({ kind: 'answer', process })] : []),
+  return model.processes.flatMap(({ id: process, server, actors }) => [
+    ...(server && actors && isMissing('answer') ? [weak({ kind: 'answer', process })] : []),
     ...(isMissing('timeout') ? (server?.recoveryTimers ?? []) : []).map((timer) =>
       weak({ kind: 'timeout', process, timer }),
     ),

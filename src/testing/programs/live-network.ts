@@ -6,6 +6,7 @@ import { overtaking } from '../../protocol/late-requests.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { ProcessId } from '../../protocol/role.ts';
 import {
+  lossReport,
   lostReplies,
   requestField,
   requestLosses,
@@ -207,13 +208,14 @@ export class LiveNetwork {
           .map(({ loss }) => ({ message, loss }));
       };
       const lostRequests = requests.flatMap((message) => {
+        if (!mayRestart && this.#reportOf(message) === undefined) return [];
         const queue = this.inFlight.filter(({ channel }) => channel === message.channel);
         const losses = requestLosses(connection, queue, queue.indexOf(message));
         return losses.flatMap((loss) =>
           loss === 'lost' || isUp(message.from) ? { message, loss } : [],
         );
       });
-      return [...(mayRestart ? lostRequests : []), ...replies.flatMap(lossOf)];
+      return [...lostRequests, ...replies.flatMap(lossOf)];
     });
   }
 
@@ -222,10 +224,27 @@ export class LiveNetwork {
    * client would.
    */
   loseInCrash({ message, loss }: LostInCrash): void {
+    const report = loss === 'lost' ? this.#reportOf(message) : undefined;
+    // The report of a lost reply takes that reply's place in the queue.
+    const at = message.request ? this.inFlight.indexOf(message) : this.inFlight.length;
+    if (report !== undefined) this.inFlight.splice(at, 0, report);
     this.#remove(message);
     if (loss === 'lost') return;
     if (message.request === undefined) this.inFlight.push(message);
     else this.#resend(message.receiver, this.#run.findProcess(message.from), message.request);
+  }
+
+  /** The message that tells a client that a crash has lost this request or reply, if it gets one. */
+  #reportOf(message: LiveMessage): LiveMessage | undefined {
+    const sender = this.#run.findProcess(message.from);
+    const { receiver, request } = message;
+    const isReply = sender.declaration.server?.connection !== undefined;
+    const [server, client] = isReply ? [sender, receiver] : [receiver, sender];
+    const lost = isReply ? request && packetEvent(request) : eventOf(message);
+    const report = lossReport(server.declaration.server!.connection!, client.declaration, lost);
+    if (report === undefined || this.#isClosing(client, server)) return undefined;
+    const { to: _to, ...body } = report;
+    return this.#makeMessage(server, client, { kind: 'message', type: body.type, body });
   }
 
   #resend(client: LiveProcess, server: LiveProcess, packet: Packet): void {

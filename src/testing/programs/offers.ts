@@ -10,7 +10,7 @@ import {
   type Partition,
 } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
-import { isConnection } from '../../protocol/server.ts';
+import { deadClientOf, isConnection } from '../../protocol/server.ts';
 import type { InstanceInput } from './instance.ts';
 import type { LiveMessage, LostInCrash } from './live-network.ts';
 import type { LiveProcess, LiveRun } from './live-run.ts';
@@ -220,6 +220,8 @@ export class LiveOffers implements Offers<LiveOffer> {
         for (const answer of output.answers) add(answer.actor, { kind, answer });
       } else {
         for (const event of output.stimuli) {
+          const dead = deadClientOf(declaration, event);
+          if (dead !== undefined && this.#run.findProcess(dead).instance !== undefined) continue;
           add(event.type, { kind, event }, declaration.failures?.includes(event.type));
         }
       }

@@ -22,6 +22,7 @@ const versions: readonly ServerVersion[] = [
   'beforeCrashes',
   'beforeLateRequests',
   'beforeLag',
+  'beforeOutages',
 ];
 
 const currentStamp = versions.length + 1;
@@ -83,7 +84,7 @@ export function withServerVersion(protocol: Protocol, rules: ServerVersion): Pro
   return withChangedRoles(protocol, (role) => {
     const { server } = role;
     const own = { ...role, rules, revivesSessions: isAtMost('beforeCrashes') };
-    if (server === undefined) return own;
+    if (server === undefined || rules === 'beforeOutages') return own;
     const chart = server.chartBeforeLag?.(role.chart as never) ?? role.chart;
     const withoutLag = { ...server, overtakes: undefined, withLag: undefined };
     if (rules === 'beforeLag') return { ...own, chart, server: withoutLag };
