@@ -49,14 +49,10 @@ export class FoundOrders {
     return this.#orders.getOrInsertComputed(value, () => {
       const own = this.#keysOf(value);
       const orders = [value, ...this.#equalTo(value)].map((other) => {
-        const left: (string | number | undefined)[] = [...own];
+        const left = Map.groupBy([...own.keys()].reverse(), (index) => own[index]!);
         // Each key is used up once it is matched, because a Set can have several members with equal
         // data.
-        return this.#keysOf(other).map((key) => {
-          const index = left.indexOf(key);
-          left[index] = undefined;
-          return index;
-        });
+        return this.#keysOf(other).map((key) => left.get(key)?.pop() ?? -1);
       });
       return [...new Map(orders.map((order) => [order.join(), order])).values()];
     });
