@@ -81,7 +81,7 @@ export function auditKnownSteps(
     doubts: [
       ...audits
         .flatMap((audit) => audit.doubts)
-        .map((one) => (hasLongerRuns(searched) ? withinBound(one) : one)),
+        .map((one) => (isLimitedByBound(one, searched) ? withinBound(one) : one)),
       ...doubts,
       ...(unseen.length === 0 ? [] : [{ kind: 'unseen variables', names: unseen } as const]),
       ...unsteadyFiles.map((file) => ({ kind: 'unsteady file', file }) as const),
@@ -115,6 +115,13 @@ export function unlessImpossible<
  */
 export function isImpossibleName({ kind }: Doubt): boolean {
   return kind === 'impossible name';
+}
+
+/** Whether a run that the search has left out may dispel a doubt. */
+function isLimitedByBound({ kind }: AuditDoubt, searched: WatchedSearch): boolean {
+  // A stimulus may wait for a time after the horizon, or for data outside the constraint.
+  const isCut = (searched.constrainedStates ?? 0) > 0;
+  return hasLongerRuns(searched) || (kind === 'unoffered stimuli' && isCut);
 }
 
 function withinBound(doubt: AuditDoubt): AuditDoubt {

@@ -40,6 +40,43 @@ describe('A function stimuli', () => {
     expect(said(unset)).toContain(cause);
   });
 
+  it.each([
+    ['a long timer', 3600],
+    ['many ticks of a short timer', 1],
+  ])('is not suspected of a misspelling if it waits for %s beyond the bound', (_, seconds) => {
+    const oven = createMachine({
+      context: { waited: 0 },
+      initial: 'heating',
+      states: {
+        heating: {
+          after: {
+            [1000 * seconds]: {
+              target: 'heating',
+              reenter: true,
+              actions: assign({ waited: ({ context }) => context.waited + seconds }),
+            },
+          },
+          on: { serve: 'done' },
+        },
+        done: {},
+      },
+    });
+    const protocol = defineProtocol({
+      id: 'oven',
+      roles: () => ({
+        oven: role(oven, { stimuli: ({ context }) => (context.waited >= 3600 ? ['serve'] : []) }),
+      }),
+      time: { timeouts: 'timed', tick: 1000, horizon: 5 },
+      properties: ({ invariant }) => ({
+        isCounted: invariant('counts', (view) => view.process('oven').context.waited >= 0),
+      }),
+    });
+    const doubts = wordedDoubts(checkSync(protocol), ['vacuous']);
+    expect(doubts.map(({ text }) => text)).toContain(
+      'The function "stimuli" of role "oven" never offered an event within the bound. If it only does so after a long wait or many steps, shorten them in the model.',
+    );
+  });
+
   it('makes expectHolds warn', () => {
     const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
     onTestFinished(() => warn.mockRestore());

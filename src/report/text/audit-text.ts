@@ -89,9 +89,13 @@ function unofferedText({ role, hasOffered, missing, extent }: Doubt<'unoffered s
   });
   const reads = `reads ${keys.join(', and ')}`;
   if (hasOffered) return `${subject} ${reads}, so it may offer too few events.`;
-  const cause =
-    keys.length > 0 ? `It ${reads}` : 'Look for a misspelled key or a condition that is never true';
-  return `${subject} never offered an event${extent === 'bound' ? ' within the bound' : ''}. ${cause}.`;
+  const problem = `${subject} never offered an event${extent === 'bound' ? ' within the bound' : ''}`;
+  if (keys.length > 0) return `${problem}. It ${reads}.`;
+  // Every key that the function reads exists. If longer runs were left out, they are the likeliest
+  // cause: the function may wait for something that takes many steps or a long time.
+  return extent === 'all'
+    ? `${problem}. Look for a misspelled key or a condition that is never true.`
+    : `${problem}. If it only does so after a long wait or many steps, shorten them in the model.`;
 }
 
 /** How many constant values are named, and how long each may be. */
