@@ -51,6 +51,7 @@ export const errorCodes = {
     "A program uses a real socket, process or thread, or waits for something that Faultline doesn't control.",
   FL222: 'A step of a program never ends.',
   FL223: "A program has invalid handlers, or gives Faultline data that can't be copied.",
+  FL224: 'A context or message has too many values, or is nested too deeply, for a check.',
   FL301:
     'A property or a `stimuli` function names an unknown process, role or state. Reading `view.faults` for a fault without a limit is also an error.',
   FL302:

@@ -19,6 +19,10 @@ import type { WorkSource } from '../protocol/budgets.ts';
 import { vocabularyOf } from '../engine/statechart/chart.ts';
 import type { LocalState } from '../engine/statechart/local-state.ts';
 import type { Action } from '../engine/system/action.ts';
+import { sameSlots, Successors } from '../engine/explore/transition-system.ts';
+import { successorsOf } from '../engine/system/steps.ts';
+import type { SearchRun } from '../engine/verdict/search-run.ts';
+import { storedPath } from '../engine/verdict/trace.ts';
 import { sourceNameOf } from '../engine/system/sources.ts';
 
 /** A value in the states that kept growing during a search. */
@@ -65,6 +69,34 @@ export interface ConfirmedGrowth {
 export interface GrowthSource extends WorkSource {
   /** The delay of the timer. Absent for a stimulus. */
   readonly delayMs?: number;
+}
+
+/**
+ * Describes the data whose size has ended a search as a value that keeps growing. Its sources are
+ * the stimuli and timers on the path to the newest state, the latest first.
+ */
+export function growthOfLargeData({
+  tooLarge,
+  system,
+  search,
+}: SearchRun): ConfirmedGrowth | undefined {
+  const { stateSlots } = system;
+  // Data can get too large within budgets without growing forever: lower budgets may be fine.
+  if (tooLarge === undefined || stateSlots.model.budgets !== undefined) return undefined;
+  const path = storedPath(search, search.store.count - 1);
+  const sink = new Successors();
+  const sources = path.slice(0, -1).flatMap((before, at) => {
+    const step = successorsOf(system, before, sink).find(({ slots }) =>
+      sameSlots(slots, path[at + 1]!),
+    );
+    const process = step && system.processOf(step.id);
+    if (step === undefined || process === undefined) return [];
+    const table = stateSlots.processes[process]!;
+    const { state } = table.local(stateSlots.pair(process, before[process]!).local);
+    return sourceOf(step.action, table.declaration, state) ?? [];
+  });
+  const { where: what, limit: most } = tooLarge;
+  return { what, most, isOfMessages: false, sources: () => sources.toReversed() };
 }
 
 /**

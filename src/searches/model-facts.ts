@@ -44,7 +44,7 @@ type GrowthFact =
   | { readonly kind: 'possible growth' }
   /** Random runs have raised a value so often that it probably keeps growing. */
   | { readonly kind: 'likely growth'; readonly growth: ConfirmedGrowth }
-  /** Random runs have raised a value so high that the check treats the model as infinite. */
+  /** A value has become so high or so large that the check treats the model as infinite. */
   | { readonly kind: 'growth'; readonly growth: ConfirmedGrowth }
   /** A list has become too long for a proof by zones. It may still have a maximum length. */
   | { readonly kind: 'growing list'; readonly growth: ConfirmedGrowth }

@@ -53,6 +53,8 @@ export type SearchDoubt =
    * bound can't finish.
    */
   | { readonly kind: 'endless bound'; readonly counts: RunBound['counts']; readonly what: string }
+  /** A context or message has become too large for the search. `problem` names it. */
+  | { readonly kind: 'large data'; readonly problem: string }
   | { readonly kind: 'untested deadlocks' };
 
 /** What keeps the zone search from deciding a model, among the things that a user can change. */

@@ -258,6 +258,7 @@ function sayHowToContinue(
     saves === 'none' &&
     ending === 'bytesMax' &&
     result.growth.length === 0 &&
+    !result.doubts.some(({ kind }) => kind === 'large data') &&
     result.bound === undefined &&
     search === 'breadth-first' &&
     symmetry === 1 &&

@@ -12,6 +12,12 @@ import type { Executable, Reaction } from './repeated-step.ts';
 import { explain, implementing, needsActors, placeText, type Place } from './sandbox.ts';
 import { withTimer, type RaiseParams } from './timers.ts';
 import { actionTypes } from '../xstate.ts';
+import {
+  dataSizeMax,
+  dataTooDeep,
+  DataTooLarge,
+  sizeOfData,
+} from '../../protocol/values/data-size.ts';
 
 /** The result of one process handling one event. */
 export interface LocalStep {
@@ -155,10 +161,7 @@ export function applyEffects(place: StepPlace, executed: readonly Executable[]):
           : emitted;
         if (event === undefined) break;
         emissions.push({ event, context: info.context, state });
-        if (place.policy.madeUpIds.size === 0 && freezeIfJson(event)) break;
-        const cause = place.from === undefined ? '' : ` on event "${place.event.type}"`;
-        const where = `the event "${event.type}" that chart "${place.chart.id}" emits${cause}`;
-        requireLastingIds(place, requireJson(event, where));
+        freezeEmitted(place, event);
         break;
       }
       case actionTypes.raise:
@@ -177,6 +180,21 @@ export function applyEffects(place: StepPlace, executed: readonly Executable[]):
   }
   // Copy the list, because an array that has grown by `push` has unused capacity.
   return { timers, emissions: emissions.length === 0 ? nothing : emissions.slice() };
+}
+
+/**
+ * Freezes an emitted event.
+ *
+ * @throws FaultlineError `FL202` if JSON would change the event, `FL224` if it is too large.
+ */
+function freezeEmitted(place: StepPlace, event: EventObject): void {
+  const size = sizeOfData(event);
+  if (size <= dataSizeMax && place.policy.madeUpIds.size === 0 && freezeIfJson(event)) return;
+  const cause = place.from === undefined ? '' : ` on event "${place.event.type}"`;
+  const where = `the event "${event.type}" that chart "${place.chart.id}" emits${cause}`;
+  if (size === Infinity) throw dataTooDeep(event, where);
+  if (size > dataSizeMax) throw new DataTooLarge(where, 'size');
+  requireLastingIds(place, requireJson(event, where));
 }
 
 /**

@@ -15,6 +15,7 @@ import type { ClockReads, StepAt, TimedModel } from './time/clock-reads.ts';
 import { timeAfter } from './time/horizon.ts';
 import type { StepTable } from './step-table.ts';
 import type { StimulusTable } from './stimulus-table.ts';
+import { isDataTooLarge } from '../../protocol/values/data-size.ts';
 
 type Context = Readonly<Record<string, unknown>>;
 
@@ -66,6 +67,11 @@ export class ChartSteps {
    * time at which it was taken, in ticks. These steps are cached separately for each time.
    */
   readonly #readsClock = new Map<number, Map<Trigger, number>>();
+  /**
+   * For each chart state, the errors of the steps whose data is too large. Random runs go on after
+   * such a step, and computing it in each run would take far longer than their counted work.
+   */
+  readonly #tooLarge = new Map<number, Map<Trigger, FaultlineError>>();
   /** For each input, the cached initial step. Steps that read the clock aren't cached. */
   readonly #startSteps: Start[] = [];
 
@@ -122,10 +128,18 @@ export class ChartSteps {
   #tabled(state: number, trigger: Trigger): LocalStep {
     const known = this.#steps.get(state, trigger);
     if (known !== undefined) return known;
+    const refusal = this.#tooLarge.get(state)?.get(trigger);
+    if (refusal !== undefined) throw refusal;
     const from = this.#steps.states.stateAt(state);
-    const step = this.#steps.add(state, trigger, from, this.attempt(from, trigger));
-    if (step.taken) this.passed[this.#kindOf(trigger)].add(step.visited);
-    return step;
+    try {
+      const step = this.#steps.add(state, trigger, from, this.attempt(from, trigger));
+      if (step.taken) this.passed[this.#kindOf(trigger)].add(step.visited);
+      return step;
+    } catch (error) {
+      if (isDataTooLarge(error))
+        this.#tooLarge.getOrInsert(state, new Map<Trigger, FaultlineError>()).set(trigger, error);
+      throw error;
+    }
   }
 
   #kindOf(trigger: Trigger): keyof ChartSteps['passed'] {
@@ -164,7 +178,8 @@ export class ChartSteps {
     try {
       return step(state, trigger);
     } catch (error) {
-      if (!(error instanceof FaultlineError)) throw error;
+      // A step with too much data is a real step, so it must not pass for one that does nothing.
+      if (!(error instanceof FaultlineError) || isDataTooLarge(error)) throw error;
       this.#declaration.policy.onError(error);
       this.errors.push({ state, trigger, error });
       return stillStep(state);

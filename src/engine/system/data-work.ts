@@ -1,9 +1,9 @@
 /**
- * Estimates how much long lists in contexts slow a search down, so that the counted work stays
- * proportional to the running time.
+ * Estimates how much large contexts and messages slow a search down, so that the counted work
+ * stays proportional to the running time.
  */
-import { isObject } from '../../protocol/records.ts';
-import { membersOf } from '../../protocol/values/object-kinds.ts';
+import { sizeOfData } from '../../protocol/values/data-size.ts';
+import { contextInForm, type LocalState } from '../statechart/local-state.ts';
 import type { System } from './system.ts';
 
 /**
@@ -18,7 +18,7 @@ const usualSize = 40;
 const workOfValue = { step: 0.5, property: 0.6 };
 
 /**
- * Counts the work that long lists add to the steps and properties of a system.
+ * Counts the work that large data adds to the steps and properties of a system.
  *
  * It charges by the size of the data, and not by the values that were really built. How many were
  * built depends on which steps other searches have computed, and a result must not depend on that.
@@ -37,8 +37,7 @@ export class DataWork {
   /**
    * Adds the work of the steps and property evaluations since the last call.
    *
-   * @param size - The number of values in their states. Default: the size of the newest local
-   * states.
+   * @param size - The number of values in their states. Default: the size of the newest data.
    */
   charge(size = newestSize(this.#system)): void {
     const { localSteps: steps, stateSlots } = this.#system;
@@ -50,20 +49,27 @@ export class DataWork {
   }
 }
 
-function newestSize({ stateSlots }: System): number {
-  const sizes = stateSlots.processes.map((table) =>
-    table.localCount === 0 ? 0 : sizeOf(table.local(table.localCount - 1).state.snapshot.context),
-  );
-  return Math.max(0, ...sizes);
-}
+/** A sample of a model's first steps ends once the data has grown by this many values. */
+const sampledGrowthMax = 2000;
 
 /**
- * Estimates the number of values in some data, taking the last item of a long list as typical. The
- * depth is limited, because objects of classes may contain themselves.
+ * Creates a test for a short search that only samples a model's first steps. The test says whether
+ * the data has grown so much since this call that the sample should end. Such a search runs outside
+ * the check's limits on time and memory, and a limit on its states doesn't limit their size.
  */
-function sizeOf(value: unknown, depth = 0): number {
-  if (!isObject(value) || depth > 5) return 1;
-  const members = Array.isArray(value) ? (value as readonly unknown[]) : membersOf(value);
-  if (members.length > 16) return 1 + members.length * sizeOf(members.at(-1), depth + 1);
-  return members.reduce<number>((sum, one) => sum + sizeOf(one, depth + 1), 1);
+export function sampleSizeTest(system: System): () => boolean {
+  const sizeMax = newestSize(system) + sampledGrowthMax;
+  return () => newestSize(system) > sizeMax;
+}
+
+/** The size of the largest among the newest message and the newest state of each process. */
+function newestSize({ stateSlots }: System): number {
+  const sizes = stateSlots.processes.map((table) =>
+    table.localCount === 0 ? 0 : sizeOfState(table.local(table.localCount - 1).state),
+  );
+  return Math.max(sizeOfData(stateSlots.messageTable.messages.at(-1)?.event), ...sizes);
+}
+
+function sizeOfState({ values, key, form, actors }: LocalState): number {
+  return values.tuples.sizeOf(actors === undefined ? contextInForm(values, form) : key);
 }

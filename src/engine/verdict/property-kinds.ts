@@ -44,6 +44,7 @@ import type { TraceCycle } from './trace.ts';
 import { hasFineTicks } from '../system/time/tick-length.ts';
 import { judgeShifting, shiftOf } from './shifting-cycle.ts';
 import { isOverBudget } from '../../protocol/budgets.ts';
+import { isDataTooLarge } from '../../protocol/values/data-size.ts';
 
 /** Tests the last state of a path, given the slots of all its states from an initial state on. */
 export type PathEndTest = (path: readonly Int32Array[]) => boolean;
@@ -511,9 +512,9 @@ function isTrue(formula: LtlFormula, where: Ltl['where'], view: View): boolean {
 /** Matches the JavaScript engine's messages when an array or a map can't be allocated or grow. */
 const outOfMemory = /buffer allocation failed|typed array length|(Map|Set) maximum size exceeded/;
 
-/** Whether an error means that the process ran out of memory. */
+/** Whether an error means that the process ran out of memory, or that one value is too large. */
 export function isOutOfMemory(error: unknown): boolean {
-  return error instanceof RangeError && outOfMemory.test(error.message);
+  return isDataTooLarge(error) || (error instanceof RangeError && outOfMemory.test(error.message));
 }
 
 const p = 1;

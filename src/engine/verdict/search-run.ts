@@ -37,6 +37,7 @@ import {
 } from './trace.ts';
 import { TracesWithObsolete } from './trace-with-obsolete.ts';
 import type { CheckProgress, PropertyResult, SearchOptions, SearchResult } from './verdict.ts';
+import { DataTooLarge, isDataTooLarge } from '../../protocol/values/data-size.ts';
 
 /** The codes of the errors that a property can throw in a state. */
 const propertyErrorCodes: ReadonlySet<string> = new Set(['FL206', 'FL301', 'FL302']);
@@ -82,6 +83,8 @@ interface Search {
  */
 export class SearchRun {
   readonly model: Model;
+  /** The error about a context or message whose size has ended the search. @internal */
+  tooLarge: DataTooLarge | undefined;
   readonly #options: SearchOptions;
   readonly #features: Features;
   readonly #merging: Merging;
@@ -235,11 +238,13 @@ export class SearchRun {
       const hasState = !this.#isComparing;
       this.#isInSlice = false;
       this.#isComparing = false;
-      if (!isOutOfMemory(error)) {
+      // Initial data that is too large is an error, because no bound could help.
+      if (!isOutOfMemory(error) || (isDataTooLarge(error) && this.search.store.count === 0)) {
         // The error may occur only because distinguishable states were merged.
         if (this.restartIfRefuted() || this.#restartIfDroppingMatters()) return true;
         throw hasState ? this.#withTrace(error) : error;
       }
+      if (error instanceof DataTooLarge) this.tooLarge = error;
       this.#ending = 'bytesMax';
     }
     // Only consider a restart between slices, so that what is inferred about obsolete messages
@@ -501,6 +506,7 @@ export class SearchRun {
     this.#ending = undefined;
     this.close();
     this.#isFirstSearch = false;
+    this.tooLarge = undefined;
     this.#current = this.#newSearch();
     this.#work = this.#decide();
   }

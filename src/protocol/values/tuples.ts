@@ -1,3 +1,5 @@
+import { sizeOfSimple } from './data-size.ts';
+
 /** What a tuple stands for. */
 export const Kind = {
   list: 0,
@@ -53,9 +55,13 @@ const traitMask = 496;
 const lengthShift = 9;
 /**
  * The cells in a tuple's header. The first holds its length, traits and kind. The second holds the
- * number of the first tuple with the same data in any order.
+ * number of the first tuple with the same data in any order. The third holds its size and depth.
  */
-const headLength = 2;
+const headLength = 3;
+/** The depth takes this many low bits of its cell. */
+const depthBits = 10;
+/** Larger sizes and depths are stored as these. Both exceed the limits of `data-size.ts`. */
+const storedMax = { size: 2 ** 21 - 1, depth: 2 ** depthBits - 1 };
 /** Integers of up to this magnitude aren't stored, but encoded directly in their value numbers. */
 const inlineMax = 2 ** 27;
 /** The key that stands for `-0`, because a Map treats `-0` and `0` as the same key. */
@@ -72,7 +78,7 @@ const simpleBytes = 64;
  * and entries. The *canonical* number of a tuple is that of the first one with the same data in any
  * order, so data that has one order needs no second tuple.
  *
- * Cost: 8 bytes for each tuple, 4 for each part, and 8 to 16 in the hash table.
+ * Cost: 12 bytes for each tuple, 4 for each part, and 8 to 16 in the hash table.
  * Source: hash consing (Goto 1974); Holzmann, "State Compression in SPIN", 1997, "Collapse".
  */
 export class Tuples {
@@ -189,6 +195,17 @@ export class Tuples {
     return this.#cells[tuple]! >>> lengthShift;
   }
 
+  /** The size of a value, as `data-size.ts` defines it. */
+  sizeOf(number: number): number {
+    if (number > 0) return this.#cells[number + 2]! >> depthBits;
+    return (~number & 1) === 0 ? 1 : sizeOfSimple(this.simpleValue(number));
+  }
+
+  /** How many objects are nested in a value, including the value itself. */
+  depthOf(number: number): number {
+    return number > 0 ? this.#cells[number + 2]! & storedMax.depth : 0;
+  }
+
   partOf(tuple: number, index: number): number {
     return this.#cells[tuple + headLength + index]!;
   }
@@ -233,12 +250,24 @@ export class Tuples {
     const cells = this.#cells;
     const stack = this.#stack;
     let traits = this.#ownTraits((head & kindMask) as Kind, from);
+    let size = 1;
+    let depth = 1;
     for (let at = from, cell = number + headLength; cell < end; at += 1, cell += 1) {
       const part = (cells[cell] = stack[at]!);
-      if (part > 0) traits |= cells[part]! & traitMask;
+      size += this.sizeOf(part);
+      if (part < 0) continue;
+      traits |= cells[part]! & traitMask;
+      depth = Math.max(depth, this.depthOf(part) + 1);
+    }
+    // The keys of a record are no values of their own. Only the characters of long keys count.
+    if ((head & kindMask) === Kind.keys) {
+      size -= 1 + this.height - from;
+      depth = 0;
     }
     cells[number] = head | traits;
     cells[number + 1] = number;
+    cells[number + 2] =
+      (Math.min(size, storedMax.size) << depthBits) | Math.min(depth, storedMax.depth);
     this.#used = end;
     this.#slots[slot] = number;
     if (2 * (this.#count += 1) > this.#slots.length) this.#rehash();

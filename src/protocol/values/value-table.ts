@@ -1,5 +1,6 @@
 import { areSameItems, canonical, type Classes } from '../plain-data.ts';
 import { setKey } from './copies.ts';
+import { dataDepthMax, dataSizeMax, dataTooDeep, DataTooLarge } from './data-size.ts';
 import { freezeCollection, isProtected, leftWritable } from './freezing.ts';
 import {
   hasOnlyFields,
@@ -30,8 +31,11 @@ export interface Source {
 /** Which of `formOf`, `numberOfCopy` and `numberOf` is running. */
 type Way = 'form' | 'copy' | 'frozen';
 
-/** From this depth on, data is checked for objects that contain themselves. */
-const depthChecked = 64;
+/**
+ * A traversal gives up at this depth, or at an object with this many parts. They leave room for the
+ * objects around a context, as in the data that a property reads.
+ */
+const traversedMax = { depth: dataDepthMax + 32, parts: 2 * dataSizeMax };
 
 const copiedKinds = new Map<unknown, Kind>([
   [Array.prototype, Kind.list],
@@ -78,7 +82,6 @@ export class ValueTable {
   #source: Source = { where: () => 'a value' };
   #root: unknown;
   #rootIndex = 0;
-  #isFinite = false;
   #hasFrozen = false;
 
   /**
@@ -108,7 +111,7 @@ export class ValueTable {
    * distinguish them. Besides the data, it depends on which objects in them are the same, and which
    * are constants. New objects aren't frozen, as most are dropped at once.
    *
-   * @throws FaultlineError as {@link numberOf}.
+   * @throws FaultlineError as {@link numberOf}, and `FL224` for a value that is too large.
    */
   formOf(values: readonly unknown[], source: Source): number {
     const form = this.#formOf(values, source);
@@ -128,7 +131,10 @@ export class ValueTable {
     sharing.begin();
     for (let at = 0; at < values.length; at += 1) {
       this.#setRoot(values[at], at);
-      tuples.push(this.#numberInForm(values[at], 0));
+      const number = this.#numberInForm(values[at], 0);
+      if (tuples.sizeOf(number) > dataSizeMax) throw new DataTooLarge(source.where(at), 'size');
+      if (tuples.depthOf(number) > dataDepthMax) throw new DataTooLarge(source.where(at), 'depth');
+      tuples.push(number);
     }
     this.wasRebuildable = this.#changeable === changeable;
     return sharing.formOf(tuples.close(Kind.list, 0));
@@ -241,12 +247,10 @@ export class ValueTable {
   #setRoot(value: unknown, index: number): void {
     this.#root = value;
     this.#rootIndex = index;
-    this.#isFinite = false;
   }
 
   #numberOfCopy(value: unknown, depth: number): number {
-    if (typeof value !== 'object' || value === null || depth === depthChecked)
-      return this.#number(value, depth);
+    if (typeof value !== 'object' || value === null) return this.#number(value, depth);
     const prototype: unknown = Object.getPrototypeOf(value);
     const kind = prototype === Object.prototype ? Kind.record : copiedKinds.get(prototype);
     return kind === undefined
@@ -315,10 +319,6 @@ export class ValueTable {
   }
 
   #numberOfNew(value: object, known: ValueNote | undefined, depth: number): number {
-    if (depth >= depthChecked && !this.#isFinite) {
-      this.#requireData();
-      this.#isFinite = true;
-    }
     const kind = kindOf(value);
     if (kind === undefined) return this.#numberOfOther(value);
     const notes = this.#notes;
@@ -342,6 +342,8 @@ export class ValueTable {
   #close(object: object, kind: Kind, depth: number, way: Way): number {
     const { tuples } = this;
     const from = tuples.height;
+    if (depth > traversedMax.depth)
+      throw dataTooDeep(this.#root, this.#source.where(this.#rootIndex), this.#source.classes);
     if (kind === Kind.list) {
       const list = object as readonly unknown[];
       for (let at = 0; at < list.length; at += 1) this.#pushPart(list[at], depth, way);
@@ -356,6 +358,8 @@ export class ValueTable {
       }
     } else if (kind === Kind.date) tuples.push(tuples.simple((object as Date).getTime()));
     else for (const part of membersOf(object)) this.#pushPart(part, depth, way);
+    if (tuples.height - from > traversedMax.parts)
+      throw new DataTooLarge(this.#source.where(this.#rootIndex), 'size');
     return tuples.close(kind, from);
   }
 

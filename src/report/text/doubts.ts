@@ -122,6 +122,11 @@ const wordings: {
     ({ what, counts }) =>
       `The bound can't be completed, because ${keepsGrowingText(what)} without further ${counts}. Leave the bound out, or use --depth-max or depthMax instead.`,
   ],
+  'large data': [
+    'unexplored',
+    ({ problem }) =>
+      `${problem} More memory doesn't help. Keep the data smaller, or limit the runs with budgets, eventsMax or a constraint.`,
+  ],
   'out of reach': ['unexplored', outOfReachText],
   unfailing: [
     'unexplored',

@@ -508,5 +508,6 @@ function assumedTexts(result: ExplainedCheck): readonly string[] {
       ? []
       : [`For wildcards, Faultline sent what your types declare: ${listText(declared, 8)}.`]),
     ...doubtsOf(result, 'guessed events').map(doubtText),
+    ...doubtsOf(result, 'large data').map(doubtText),
   ];
 }

@@ -31,6 +31,7 @@ import { hashAction } from '../walks/weights.ts';
 import { goalsOf, type RunGoal, type GoalWait } from './goal-waits.ts';
 import { Measures, Words, type Measure } from './measures.ts';
 import type { Focus, SampledStimuli } from './sampled-stimuli.ts';
+import { isDataTooLarge } from '../../protocol/values/data-size.ts';
 
 /**
  * A run as a linked list: its last state, and the run `before` its last step. Runs share their
@@ -283,11 +284,7 @@ export class CheckedRuns {
     const system = this.system;
     const stepper = this.#stepper;
     this.stepCount += 1;
-    // A run ends when its state gets too large. Early in a run, that is no sign of a livelock,
-    // because a run can pile up data just by putting off an action that fairness demands.
-    const size = this.sizeOf(run);
-    if (size > sizeMax)
-      return (run.wait?.rounds ?? 0) < unfinishedRoundsMin ? [] : this.#giveUp(run);
+    if (this.sizeOf(run) > sizeMax) return this.#endAtLargeState(run);
     const { tables } = system.stateSlots;
     if (tables.directory.byteLength > directoryBytesMax) tables.forgetResults();
     let tested: SystemStep | undefined;
@@ -311,11 +308,20 @@ export class CheckedRuns {
         this.#giveUp(run);
       return steps;
     } catch (error) {
+      if (isDataTooLarge(error)) return this.#endAtLargeState(run);
       this.#reportError(error, end());
       return this.#giveUp(run);
     } finally {
       this.#data.charge(this.dataSizeOf(run));
     }
+  }
+
+  /**
+   * Ends a run whose state has become too large. Early in a run, that is no sign of a livelock,
+   * because a run can pile up data just by putting off an action that fairness demands.
+   */
+  #endAtLargeState(run: LinkedRun): readonly SystemStep[] {
+    return (run.wait?.rounds ?? 0) < unfinishedRoundsMin ? [] : this.#giveUp(run);
   }
 
   /**

@@ -30,6 +30,7 @@ import type { CheckProgress, SearchResult } from '../../engine/verdict/verdict.t
 import { Controls, type Control } from './controls.ts';
 import { comparisonsPerSlice, CoveringSearch, type CoveringState } from './covering-search.ts';
 import { realPathTo } from './real-path.ts';
+import { isDataTooLarge } from '../../protocol/values/data-size.ts';
 
 /** The options of a {@link CoveringRun}. */
 export interface CoveringOptions {
@@ -405,7 +406,8 @@ export class CoveringRun {
       this.#startAgain('new tables');
       return;
     }
-    if (this.#options.keepsMessages === true || this.#options.after !== undefined) {
+    const { keepsMessages, after } = this.#options;
+    if (keepsMessages === true || after !== undefined || isDataTooLarge(error)) {
       this.refusal = error.problem;
       return;
     }

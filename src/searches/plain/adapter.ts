@@ -3,7 +3,7 @@
  * `reduced` and `symmetric` are this search with different options. `plain-run.ts` states what it
  * proves.
  */
-import { mayGrow } from '../growth.ts';
+import { growthOfLargeData, mayGrow } from '../growth.ts';
 import { DataWork } from '../../engine/system/data-work.ts';
 import type { StateSlots } from '../../engine/system/state-slots.ts';
 import type { CheckProgress } from '../../engine/verdict/verdict.ts';
@@ -139,6 +139,8 @@ export class ExplicitSearch implements SlicedSearch {
     const stateBytes = tables.obsolete === undefined ? 4 * (store.layout.wordCount + 2) : 0;
     const facts: ModelFact[] = [{ kind: 'levels', statesBefore: this.#statesBefore, stateBytes }];
     if (this.#growthAt === Infinity) facts.push({ kind: 'possible growth' });
+    const growth = growthOfLargeData(this.run);
+    if (growth !== undefined) facts.push({ kind: 'growth', growth });
     if (tables.messageTable.isEmpty) facts.push({ kind: 'no messages' });
     if (this.run.isEndless(this.#isCutByStates)) facts.push({ kind: 'unbounded messages' });
     if (this.#options.inference !== undefined && tables.obsolete === undefined)

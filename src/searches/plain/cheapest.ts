@@ -314,6 +314,8 @@ export class CheapestSearch implements SlicedSearch {
   outcome(ending?: SearchOutcome['ending']): SearchOutcome | undefined {
     const isChosen = this.#options.eventsMax === undefined;
     if (isChosen && ending !== undefined && !this.#isShortening) return undefined;
+    // Data that is too large only rules out this bound. A lower one can still be offered.
+    if (isChosen && ending === undefined && this.#search.run.tooLarge) return this.giveUp();
     const cut = this.#growth === undefined ? ending : 'statesMax';
     const found = this.#withFindings(this.#outcome ?? this.#search.outcome(cut));
     if (cut === undefined && !isCutShort(found.ending) && !(isChosen && found.bound)) return found;

@@ -127,7 +127,7 @@ export class PlainRun extends SearchRun implements StoredRun {
   /** What the search has found so far. @internal */
   outcome(): SearchOutcome {
     const found = this.found();
-    const { system, search, model, canonicalForm } = this;
+    const { system, search, model, canonicalForm, tooLarge } = this;
     const isCutShort = !found.isExplored && found.ending !== 'stopped';
     // If a search is cut short, its outcome names the parts of the state that have the most
     // distinct values. Skip that if memory has run out, because counting the values takes more
@@ -138,6 +138,7 @@ export class PlainRun extends SearchRun implements StoredRun {
       ...found,
       ...(hasLargest && { largest: largestParts(system.stateSlots) }),
       growth: growthUntil(search.ending ?? found.ending, system.stateSlots, this.#aids.probeGrowth),
+      ...(tooLarge && { doubts: [{ kind: 'large data', problem: tooLarge.problem }] }),
       knownSteps: knownStepsOf(found, system.stateSlots),
       measureCoverage: once(() => this.#coverage(found, { system, search, canonicalForm })),
       run: this,

@@ -12,6 +12,7 @@ import type { StateSlots } from '../../engine/system/state-slots.ts';
 import type { System } from '../../engine/system/system.ts';
 import { VariableOperator, type OperatorCosts, type SymbolicMove } from './move.ts';
 import { variablesOf, type Reorder, type Variable } from './variables.ts';
+import { isDataTooLarge } from '../../protocol/values/data-size.ts';
 
 /**
  * Thrown if the current diagram variables can't express a step or something that a property reads,
@@ -316,7 +317,7 @@ export class Encoding {
   }
 
   #note(error: unknown): void {
-    if (!(error instanceof FaultlineError)) throw error;
+    if (!(error instanceof FaultlineError) || isDataTooLarge(error)) throw error;
     this.error ??= error;
   }
 

@@ -9,6 +9,7 @@ import type { Chooser } from './choosers.ts';
 import { RunStepper, type SteppedSystem } from './run-stepper.ts';
 import type { TimedPace } from './timed-pace.ts';
 import { pickByWeight } from './weights.ts';
+import { isDataTooLarge } from '../../protocol/values/data-size.ts';
 
 /** A condition that a random walk checks: on a state, a step or a whole behavior. */
 export type WalkCheck = Check | ({ readonly kind: 'behavior' } & BehaviorCheck);
@@ -195,8 +196,14 @@ export class RandomWalk {
     const stepper = this.#stepper;
     const { successors } = stepper;
     const slots = this.#path.at(-1)!;
-    stepper.expand(slots);
-    if (this.#isDeadlocked(slots)) stepper.checkDeadlock(this.#report);
+    try {
+      stepper.expand(slots);
+      if (this.#isDeadlocked(slots)) stepper.checkDeadlock(this.#report);
+    } catch (error) {
+      if (!isDataTooLarge(error)) throw error;
+      this.#end();
+      return;
+    }
     if (this.#behaviors.length > 0) {
       const idle = stepper.idleSteps().map(({ id }) => id);
       this.#graph.expand(successors.actions.subarray(0, successors.count), idle);

@@ -23,6 +23,7 @@ import { writesText } from '../../engine/functions/outer-variables.ts';
 import { moduleHidesWrites } from '../../engine/functions/side-effects.ts';
 import { noticeAllWrites, noticesAllWrites } from '../../engine/statechart/chart.ts';
 import { withDefaultHorizon } from '../../engine/system/time/horizon.ts';
+import { sampleSizeTest } from '../../engine/system/data-work.ts';
 import type { StateSlots } from '../../engine/system/state-slots.ts';
 import { FaultlineError } from '../../base/errors.ts';
 import { machineStatesMax } from '../../check/machine/findings.ts';
@@ -291,9 +292,11 @@ function explore(given: Model, states: number): StateSlots | undefined {
   try {
     return withDefaultHorizon(given, (model) => {
       const run = new CheckRun({ ...model, properties: {} }, { statesMax: Math.min(states, most) });
+      run.search.advance(0);
+      const hasGrown = sampleSizeTest(run.system);
       // Stop at the state limit. Going on to compare merged states can take ten times as long, and
       // the steps would still be only a sample.
-      while (run.advance(states) && run.search.ending !== 'statesMax');
+      while (run.advance(1) && run.search.ending !== 'statesMax' && !hasGrown());
       return run.system.stateSlots;
     });
   } catch (error) {
