@@ -25,10 +25,10 @@ export function splitLogLine(line: string): LineContent {
   if (parsed(line) !== undefined) return { values: [line], cut: undefined, hasText: false };
   const values: string[] = [];
   let cut: LineContent['cut'];
-  let budget = passesMax * Math.max(line.length, shortLength);
+  let charactersLeft = passesMax * Math.max(line.length, shortLength);
   const endOf = (start: number) => {
-    const end = budget < 0 ? undefined : objectEnd(line, start);
-    budget -= (end ?? line.length) - start;
+    const end = charactersLeft < 0 ? undefined : objectEnd(line, start);
+    charactersLeft -= (end ?? line.length) - start;
     return end;
   };
   for (let at = 0; at < line.length; at = afterSpace(line, at)) {
@@ -40,7 +40,7 @@ export function splitLogLine(line: string): LineContent {
       continue;
     }
     const next = nextEvent(line, at, endOf);
-    if (budget < 0) return { values, cut, hasText: true };
+    if (charactersLeft < 0) return { values, cut, hasText: true };
     if (next === undefined) return { values, cut: 'end', hasText: false };
     [cut, at] = ['inside', next];
   }

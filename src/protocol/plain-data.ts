@@ -319,7 +319,7 @@ function keyText(key: string): string {
   const known = keyTexts.get(key);
   if (known !== undefined) return known;
   const text = `${JSON.stringify(key)}:`;
-  // Keys can be data, and then their number is unbounded.
+  // Keys can be data, and then there can be any number of them.
   if (keyTexts.size < cachedKeysMax) keyTexts.set(key, text);
   return text;
 }

@@ -192,10 +192,13 @@ export function growthUntil(
   if (ending === 'complete' || ending === 'stopped') return [];
   const sets = setsWithEqualItems(stateSlots);
   const isLimit = ending !== 'running' && ending !== 'interrupted';
-  const budget = { work: hintWork[isLimit ? 'limit' : ending], isLast: ending === 'interrupted' };
+  const limit = {
+    workLeft: hintWork[isLimit ? 'limit' : ending],
+    isLast: ending === 'interrupted',
+  };
   const others = risingIn(stateSlots)
     .filter(([what]) => !sets.some((set) => set.what === what))
-    .filter(([what]) => isMessageCount(what) || isConfirmed(stateSlots, what, budget, probe))
+    .filter(([what]) => isMessageCount(what) || isConfirmed(stateSlots, what, limit, probe))
     .map(([what, { most }]) => ({
       what,
       most,
@@ -269,24 +272,24 @@ function risingIn(
 
 /**
  * Whether random runs that try to raise a value (a climb) confirm that it keeps growing. Each call
- * continues these runs for at most `budget.work`. After an interrupt (`budget.isLast`), it is
+ * continues these runs for at most `limit.workLeft`. After an interrupt (`limit.isLast`), it is
  * enough that the value has risen far.
  */
 function isConfirmed(
   { model }: StateSlots,
   field: string,
-  budget: { work: number; readonly isLast: boolean },
+  limit: { workLeft: number; readonly isLast: boolean },
   probe: StartGrowthProbe,
 ): boolean {
   const known = climbs.getOrInsertComputed(model, () => new Map<string, GrowthProbe | boolean>());
   const climb = known.getOrInsertComputed(field, () => probe(model, { field }));
   if (typeof climb === 'boolean') return climb;
-  const end = climb.work + budget.work;
+  const end = climb.work + limit.workLeft;
   const isOpen = () => climb.growth === undefined && (climb.isRising || climb.work < ceilingWork);
   while (isOpen() && climb.work < end) climb.advance(1);
-  budget.work = end - climb.work;
+  limit.workLeft = end - climb.work;
   if (!isOpen()) known.set(field, climb.growth !== undefined);
-  return (budget.isLast ? climb.risen : climb.growth) !== undefined;
+  return (limit.isLast ? climb.risen : climb.growth) !== undefined;
 }
 
 /**

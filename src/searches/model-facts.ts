@@ -1,6 +1,6 @@
 /**
  * What a running search can find out about a model, apart from its verdicts. The schedule keeps
- * these facts in the ledger, and chooses the searches by them. So one search can profit from
+ * these facts, and chooses the searches by them. So one search can profit from
  * another without importing it.
  */
 import type { RunBound } from '../engine/verdict/run-bound.ts';

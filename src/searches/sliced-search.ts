@@ -57,7 +57,7 @@ export interface SlicedSearch {
   status(): SearchStatus;
   /**
    * All that the search knows about the model by now. After every turn, this list replaces the last
-   * one in the ledger.
+   * one.
    */
   facts?(): readonly ModelFact[];
   /** The counterexamples and witnesses found since the last call. */

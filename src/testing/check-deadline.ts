@@ -7,7 +7,7 @@ import type { AsyncCheckOptions, CheckOptions } from '../searches/options.ts';
 import type { CheckResult } from '../check/result.ts';
 
 /**
- * After this fraction of the test's time, a check ends if its states seem to grow without bound.
+ * After this fraction of the test's time, a check ends if its states seem to grow forever.
  * The remaining time is for the report.
  */
 const growthShare = 0.7;

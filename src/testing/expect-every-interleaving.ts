@@ -172,7 +172,7 @@ const equalRunsMax = 5;
  */
 const realSleepMaxMs = { withSockets: 30_000, without: 3000 };
 
-/** The time budget of a search. */
+/** The time limit of a search. */
 interface SearchTime {
   /** When the search began, by the real clock. */
   readonly begunAt: number;

@@ -231,11 +231,11 @@ function probe(
       ),
     },
   };
-  const resultOfRun = ({ sizes, reached, missesValue, boundOf }: ProbeResult) => ({
+  const resultOfRun = ({ sizes, reached, missesValue, ceilingOf }: ProbeResult) => ({
     sizes: new Map(
       [...sizes].map(([part, size]) => [
         part,
-        Math.max(size, guards.asWritten(() => boundOf(part)) ?? 0),
+        Math.max(size, guards.asWritten(() => ceilingOf(part)) ?? 0),
       ]),
     ),
     starts: reached > 0,

@@ -41,7 +41,7 @@ export interface ProbeResult {
    * The number of items at which a field of the context stops growing. Undefined if it keeps
    * growing, or never grows.
    */
-  readonly boundOf: (part: string) => number | undefined;
+  readonly ceilingOf: (part: string) => number | undefined;
   /** The types of the events whose payloads the machine adds to a list in its context. */
   readonly listed: ReadonlySet<string>;
   /** How many different sets of active states the run has reached. */
@@ -169,7 +169,7 @@ export function runProbe(
   };
   return {
     ...errors,
-    boundOf: (part) => (isOver(0) ? undefined : boundOf(part, grown.get(part), successorsOf)),
+    ceilingOf: (part) => (isOver(0) ? undefined : ceilingOf(part, grown.get(part), successorsOf)),
     listed,
     reached: visits.size,
     copiesInput,
@@ -195,7 +195,7 @@ function learnFrom({ message }: Error): boolean {
   return true;
 }
 
-/** The limits of {@link boundOf}: how many items a field may gain, and how many steps it tries. */
+/** The limits of {@link ceilingOf}: the items that a field may gain, and the steps to try. */
 const growthMax = { items: 400, steps: 3000 };
 
 /**
@@ -203,7 +203,7 @@ const growthMax = { items: 400, steps: 3000 };
  *
  * @returns The field's final number of items. Undefined if it is still growing at the limit.
  */
-function boundOf(
+function ceilingOf(
   part: string,
   start: AnyMachineSnapshot | undefined,
   successorsOf: (snapshot: AnyMachineSnapshot) => Iterable<AnyMachineSnapshot | undefined>,

@@ -353,7 +353,7 @@ function contextName(key: string | undefined): string {
   if (key === undefined) return 'context';
   let name = contextNames.get(key);
   if (name === undefined) {
-    // The cache is bounded, because a chart can use data as keys and so have any number of them.
+    // The cache has a limit, because a chart can use data as keys and so have any number of them.
     if (contextNames.size === namesMax) contextNames.clear();
     contextNames.set(key, (name = `context ${key}`));
   }

@@ -254,8 +254,8 @@ function dataOf({ snapshot, timers }: LocalState): unknown {
 
 const textHashes = new Map<string, number>();
 /**
- * The most strings whose hashes are cached. Strings can come from the model's data, so their number
- * is unbounded.
+ * The most strings whose hashes are cached. Strings can come from the model's data, so there can
+ * be any number of them.
  */
 const textHashesMax = 100_000;
 

@@ -28,7 +28,7 @@ import { WalkedModel } from './walked-model.ts';
 const stepWorkPerProcess = 3;
 /**
  * Walks are taken in series that share one compiled system. A series ends after this many steps or
- * bytes, and its cached local steps are dropped, so that memory stays bounded.
+ * bytes, and its cached local steps are dropped, to limit its memory.
  */
 const seriesMax = { steps: 200_000, bytes: 2 ** 24 };
 /**

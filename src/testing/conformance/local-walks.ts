@@ -74,7 +74,7 @@ export class LocalWalks {
     const transitions = [...charts]
       .flatMap((chart) => partsOf(chart))
       .filter(({ kind }) => kind === 'transition');
-    // The budget of steps scales with the number of transitions, because a small chart is covered
+    // The limit on steps scales with the number of transitions, because a small chart is covered
     // sooner.
     this.#stepsLeft = limits.runs * limits.stepsMax * Math.max(0.2, 0.03 * transitions.length);
   }

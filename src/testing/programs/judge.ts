@@ -10,7 +10,7 @@ import type { Property } from '../../protocol/property.ts';
 import type { View } from '../../protocol/view.ts';
 import { chartWords } from './chart-instance.ts';
 import { errorProperty } from './live-model.ts';
-import type { MonitorMoment, SearchBudget } from './live-monitor.ts';
+import type { MonitorMoment, HistoryLimits } from './live-monitor.ts';
 import type { LiveRun } from './live-run.ts';
 import { LiveView, notStarted, takeSnapshot, type RunSnapshot } from './live-view.ts';
 
@@ -47,7 +47,7 @@ export class RunJudge {
    */
   undecided: readonly string[] = [];
   monitors: readonly MonitorMoment[];
-  readonly budget: SearchBudget;
+  readonly historyLimits: HistoryLimits;
   /** The observations of the current step. */
   observations: EventData[] = [];
   /**
@@ -65,7 +65,7 @@ export class RunJudge {
     const { model } = run.live;
     this.#run = run;
     const { historyWorkMax = workMax, hasTime } = run.options;
-    this.budget = { workMax: historyWorkMax, hasTime, spent: 0 };
+    this.historyLimits = { workMax: historyWorkMax, hasTime, spent: 0 };
     this.monitors = run.live.monitors.map(({ start }) => start);
     const all = Object.entries(model.properties)
       .filter(([name]) => name !== errorProperty)
@@ -90,7 +90,7 @@ export class RunJudge {
   observe(event: EventData): void {
     this.observations.push(event);
     this.monitors = this.#run.live.monitors.map((one, at) =>
-      one.hear(this.monitors[at]!, event, this.budget),
+      one.hear(this.monitors[at]!, event, this.historyLimits),
     );
   }
 

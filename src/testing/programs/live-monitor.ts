@@ -38,7 +38,7 @@ export interface MonitorMoment {
 }
 
 /** Limits the searches of `linearizable` monitors in one run. */
-export interface SearchBudget {
+export interface HistoryLimits {
   /** The maximum work of one search. */
   readonly workMax: number;
   readonly hasTime: (() => boolean) | undefined;
@@ -78,7 +78,7 @@ export class LiveMonitor {
    * The monitor's state after an observation. The monitor stops in any state tagged `violation`,
    * even in a transient state.
    */
-  hear(before: MonitorMoment, event: EventData, budget: SearchBudget): MonitorMoment {
+  hear(before: MonitorMoment, event: EventData, limits: HistoryLimits): MonitorMoment {
     const { id, snapshot, phase } = before;
     const isHeard = this.#isHeard.getOrInsertComputed(event.type, () =>
       hears(this.#chart, event.type),
@@ -87,7 +87,7 @@ export class LiveMonitor {
     let passed: readonly Snapshot[];
     try {
       const own = monitorRules.get(this.#chart.config);
-      if (own?.kind === 'history') return this.#extendHistory(own, before, event, budget);
+      if (own?.kind === 'history') return this.#extendHistory(own, before, event, limits);
       passed = this.#applyRule(snapshot, event) ?? this.#transition(snapshot, event);
     } catch (error) {
       throw explain({ chart: this.#chart, from: before, event }, error);
@@ -104,10 +104,10 @@ export class LiveMonitor {
 
   /** Filters a run's observations to those for which the monitor had a transition. */
   selectUsed<Observed extends { readonly event: EventData }>(all: readonly Observed[]): Observed[] {
-    const budget = { workMax: 0, hasTime: undefined, spent: 0 };
+    const limits = { workMax: 0, hasTime: undefined, spent: 0 };
     let moment = this.start;
     return all.filter(({ event }) => {
-      moment = this.hear({ ...moment, hasHeard: false }, event, budget);
+      moment = this.hear({ ...moment, hasHeard: false }, event, limits);
       return moment.hasHeard;
     });
   }
@@ -120,7 +120,7 @@ export class LiveMonitor {
     rules: HistoryRules,
     before: MonitorMoment,
     event: EventData,
-    budget: SearchBudget,
+    limits: HistoryLimits,
   ): MonitorMoment {
     const { snapshot } = before;
     const known = (snapshot.context as { readonly history: History }).history;
@@ -142,14 +142,14 @@ export class LiveMonitor {
     let lookAt = workPerLook;
     const order = searchOrder(history, rules.table, (done) => {
       work = done;
-      if (work < lookAt) return work <= budget.workMax;
+      if (work < lookAt) return work <= limits.workMax;
       lookAt = work + workPerLook;
-      return work <= budget.workMax && budget.hasTime?.() !== false;
+      return work <= limits.workMax && limits.hasTime?.() !== false;
     });
-    budget.spent += Math.min(work, budget.workMax);
+    limits.spent += Math.min(work, limits.workMax);
     if (order === 'none') return refute(history);
     if (order !== 'unknown') return next;
-    return { ...next, whyUnknown: limitText(history, work <= budget.workMax) };
+    return { ...next, whyUnknown: limitText(history, work <= limits.workMax) };
   }
 
   /**

@@ -201,7 +201,7 @@ export class MissingKeys {
     };
     const call = () => {
       // The last state has the most data, so its number of reads determines how many states fit
-      // into the budget.
+      // into the limit.
       const stride = Math.ceil((steps.length * (1 + recordAt(steps.length - 1))) / countMax);
       for (let at = 0; at < steps.length - 1; at += stride) recordAt(at);
     };

@@ -23,7 +23,7 @@ import { thrownText } from './repeat.ts';
 import { listCauses } from './shrink.ts';
 
 /**
- * Bounds on how many steps of a run's final fault-free phase a trace shows. It shows them up to the
+ * Limits on how many steps of a run's final fault-free phase a trace shows. It shows them up to the
  * last state change, and sums up the rest as one step in which time passes.
  */
 const calmStepsMin = 8;

@@ -10,8 +10,8 @@ import { thrownText } from './repeat.ts';
 /** The maximum number of steps in all attempts to shrink a run. */
 const shrinkingStepsMax = 200_000;
 /**
- * Converts the work of a `linearizable` monitor to steps, for the shrinking budget: one step takes
- * about as long as this much work.
+ * Converts the work of a `linearizable` monitor to steps, for the limit on shrinking: one step
+ * takes about as long as this much work.
  */
 const workPerStep = 50;
 /**
@@ -69,7 +69,8 @@ export async function shrinkLiveRun(
   ): Promise<boolean> => {
     if (stepsLeft <= 0 || !(await mayGoOn())) return false;
     const run = await runCalmly(failed.live, { ...failed.options, seed, sought }, drive);
-    stepsLeft -= run.steps.length + run.programs.length + run.judge.budget.spent / workPerStep;
+    stepsLeft -=
+      run.steps.length + run.programs.length + run.judge.historyLimits.spent / workPerStep;
     if (!failsAlike(run, failed) || listCauses(run).length >= listBest().length + extra)
       return false;
     best = run;

@@ -37,7 +37,7 @@ const headHeight = 46;
  * @param processes - The processes at the start of the lanes. Running timers need a chip, except in
  *   an illustration.
  */
-export function headBounds(
+export function headExtent(
   heading: readonly Heading[],
   processes: readonly ProcessRecord[],
   isIllustration = false,

@@ -2,7 +2,7 @@ import { endOf } from '../../../traces/simulation/step.ts';
 import type { Trace } from '../../../engine/verdict/trace.ts';
 import type { ProcessRecord } from '../../../engine/system/state-record.ts';
 import { movedBy, placeLabel, type Heading, type Spacetime, type StepRow } from './diagram.ts';
-import { diagramFoot, headBounds, pictureMargin, traceTitle } from './frame.ts';
+import { diagramFoot, headExtent, pictureMargin, traceTitle } from './frame.ts';
 import { drawingOf } from '../network/process-look.ts';
 import { laneHead } from './lanes.ts';
 import { spacetime } from './spacetime.ts';
@@ -61,7 +61,7 @@ function pageOf(whole: Spacetime, page: Page): Spacetime {
   const heading = pageHeading(whole, `${traceTitle(trace)} (page ${number} of ${count})`, number);
   const before = (rows[0]?.step ?? 1) - 1;
   const state = trace.steps[before - 1]?.state ?? trace.start;
-  const head = headBounds(heading, state.processes, isIllustration);
+  const head = headExtent(heading, state.processes, isIllustration);
   const part = partWith(whole, rows);
   const moved = movedBy(part, { x: 0, y: head.bottom - part.body.top });
   const { body, width, gap } = moved;

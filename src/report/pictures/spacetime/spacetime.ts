@@ -46,7 +46,7 @@ import {
   partitionCuts,
   diagramFoot,
   diagramHeading,
-  headBounds,
+  headExtent,
   pictureMargin,
 } from './frame.ts';
 import { drawingOf } from '../network/process-look.ts';
@@ -149,7 +149,7 @@ function framed(plan: DiagramPlan): Spacetime {
   const first = numbersRight + 12 - sides.left;
   const width = Math.max(widthMin, Math.ceil(first + sides.right + pictureMargin));
   const heading = diagramHeading(plan, width);
-  const top = headBounds(heading, trace.start.processes, plan.isIllustration).bottom;
+  const top = headExtent(heading, trace.start.processes, plan.isIllustration).bottom;
   const placed = movedBy(body, { x: first, y: top });
   return {
     ...placed,
@@ -223,7 +223,7 @@ function heightsOf({ rows, top }: Grid, bottom: number): readonly number[] {
 
 function lanesOf({ plan, lanes }: Grid, heights: readonly number[]): readonly Lane[] {
   const { trace, gap, isIllustration } = plan;
-  const head = headBounds([], trace.start.processes, isIllustration);
+  const head = headExtent([], trace.start.processes, isIllustration);
   const end = trace.steps.at(-1)?.state ?? trace.start;
   const bottom = heights.at(-1) as number;
   const { path } = endOf(trace);
