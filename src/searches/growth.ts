@@ -19,6 +19,10 @@ import type { WorkSource } from '../protocol/budgets.ts';
 import { vocabularyOf } from '../engine/statechart/chart.ts';
 import type { LocalState } from '../engine/statechart/local-state.ts';
 import type { Action } from '../engine/system/action.ts';
+import { sameSlots, Successors } from '../engine/explore/transition-system.ts';
+import { successorsOf } from '../engine/system/steps.ts';
+import type { SearchRun } from '../engine/verdict/search-run.ts';
+import { storedPath } from '../engine/verdict/trace.ts';
 import { sourceNameOf } from '../engine/system/sources.ts';
 
 /** A value in the states that kept growing during a search. */
@@ -65,6 +69,34 @@ export interface ConfirmedGrowth {
 export interface GrowthSource extends WorkSource {
   /** The delay of the timer. Absent for a stimulus. */
   readonly delayMs?: number;
+}
+
+/**
+ * Describes the data whose size has ended a search as a value that keeps growing. Its sources are
+ * the stimuli and timers on the path to the newest state, the latest first.
+ */
+export function growthOfLargeData({
+  tooLarge,
+  system,
+  search,
+}: SearchRun): ConfirmedGrowth | undefined {
+  const { stateSlots } = system;
+  // Data can get too large within budgets without growing forever: lower budgets may be fine.
+  if (tooLarge === undefined || stateSlots.model.budgets !== undefined) return undefined;
+  const path = storedPath(search, search.store.count - 1);
+  const sink = new Successors();
+  const sources = path.slice(0, -1).flatMap((before, at) => {
+    const step = successorsOf(system, before, sink).find(({ slots }) =>
+      sameSlots(slots, path[at + 1]!),
+    );
+    const process = step && system.processOf(step.id);
+    if (step === undefined || process === undefined) return [];
+    const table = stateSlots.processes[process]!;
+    const { state } = table.local(stateSlots.pair(process, before[process]!).local);
+    return sourceOf(step.action, table.declaration, state) ?? [];
+  });
+  const { where: what, limit: most } = tooLarge;
+  return { what, most, isOfMessages: false, sources: () => sources.toReversed() };
 }
 
 /**
@@ -160,10 +192,13 @@ export function growthUntil(
   if (ending === 'complete' || ending === 'stopped') return [];
   const sets = setsWithEqualItems(stateSlots);
   const isLimit = ending !== 'running' && ending !== 'interrupted';
-  const budget = { work: hintWork[isLimit ? 'limit' : ending], isLast: ending === 'interrupted' };
+  const limit = {
+    workLeft: hintWork[isLimit ? 'limit' : ending],
+    isLast: ending === 'interrupted',
+  };
   const others = risingIn(stateSlots)
     .filter(([what]) => !sets.some((set) => set.what === what))
-    .filter(([what]) => isMessageCount(what) || isConfirmed(stateSlots, what, budget, probe))
+    .filter(([what]) => isMessageCount(what) || isConfirmed(stateSlots, what, limit, probe))
     .map(([what, { most }]) => ({
       what,
       most,
@@ -237,24 +272,24 @@ function risingIn(
 
 /**
  * Whether random runs that try to raise a value (a climb) confirm that it keeps growing. Each call
- * continues these runs for at most `budget.work`. After an interrupt (`budget.isLast`), it is
+ * continues these runs for at most `limit.workLeft`. After an interrupt (`limit.isLast`), it is
  * enough that the value has risen far.
  */
 function isConfirmed(
   { model }: StateSlots,
   field: string,
-  budget: { work: number; readonly isLast: boolean },
+  limit: { workLeft: number; readonly isLast: boolean },
   probe: StartGrowthProbe,
 ): boolean {
   const known = climbs.getOrInsertComputed(model, () => new Map<string, GrowthProbe | boolean>());
   const climb = known.getOrInsertComputed(field, () => probe(model, { field }));
   if (typeof climb === 'boolean') return climb;
-  const end = climb.work + budget.work;
+  const end = climb.work + limit.workLeft;
   const isOpen = () => climb.growth === undefined && (climb.isRising || climb.work < ceilingWork);
   while (isOpen() && climb.work < end) climb.advance(1);
-  budget.work = end - climb.work;
+  limit.workLeft = end - climb.work;
   if (!isOpen()) known.set(field, climb.growth !== undefined);
-  return (budget.isLast ? climb.risen : climb.growth) !== undefined;
+  return (limit.isLast ? climb.risen : climb.growth) !== undefined;
 }
 
 /**
