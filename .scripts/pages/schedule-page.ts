@@ -24,7 +24,9 @@ function phaseTable(): string {
     ([condition, some]) => (condition === undefined ? [] : `${namesOf(some)} if ${condition}`),
   );
   const runningIn = (phase: string) =>
-    phase === 'shorten' ? shortening.join('; ') : namesOf(rows.filter((row) => row.phase === phase));
+    phase === 'shorten'
+      ? shortening.join('; ')
+      : namesOf(rows.filter((row) => row.phase === phase));
   return tableOfRows(
     ['phase', 'what runs', 'until'],
     Object.entries(phases).map(([phase, until]) => [phase, runningIn(phase), until]),

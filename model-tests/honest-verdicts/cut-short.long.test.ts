@@ -16,7 +16,6 @@ import { checkWithoutZones } from '../support/without-zones.ts';
 import type { AsyncCheckOptions } from '../../src/searches/options.ts';
 import { verdictOrOffer } from '../support/established.ts';
 
-
 /** A test that is false for its first calls, and then stays true. */
 function after(calls: number): () => boolean {
   return () => (calls -= 1) < 0;

@@ -235,9 +235,7 @@ describe('An error in a chart is found', () => {
   it.each([{}, { goal: reachable('it starts', isIn('first')) }])(
     'far beyond a bound, with the properties %o',
     (properties) => {
-      expect(() => checkSync(single(config, { properties, time: undefined }))).toThrow(
-        '[FL203]',
-      );
+      expect(() => checkSync(single(config, { properties, time: undefined }))).toThrow('[FL203]');
     },
   );
 
@@ -287,9 +285,9 @@ describe('A threshold that no run reaches keeps a bound from passing', () => {
   const config = { context: { count: 0 }, initial: 'first', states: { first, done: {} } };
 
   it.each([{}, { constraint: () => true }])('with %o', (more) => {
-    expect(
-      checkSync(single(config, { ...more, time: undefined })).properties,
-    ).toMatchObject([{ verdict: 'unknown', why: expect.stringContaining('5000000') }]);
+    expect(checkSync(single(config, { ...more, time: undefined })).properties).toMatchObject([
+      { verdict: 'unknown', why: expect.stringContaining('5000000') },
+    ]);
   });
 });
 
@@ -359,8 +357,8 @@ describe('What exists only in whole ticks is no violation', () => {
     ],
   ])('nor is a %s that ends long after the default horizon', (_, protocol) => {
     expect(checkSync(protocol).properties).toMatchObject([
-        { verdict: 'unknown', unconfirmed: { trace: expect.anything() } },
-      ]);
+      { verdict: 'unknown', unconfirmed: { trace: expect.anything() } },
+    ]);
   });
 
   it('nor is a goal in a window of 60 ms', () => {
@@ -369,11 +367,7 @@ describe('What exists only in whole ticks is no violation', () => {
   });
 
   it('but a goal that zones rule out is violated', () => {
-    expect(
-      checkSync(
-        finishingAt((ms) => ms < 0, goal),
-      ).verdict,
-    ).toBe('violated');
+    expect(checkSync(finishingAt((ms) => ms < 0, goal)).verdict).toBe('violated');
   });
 });
 
@@ -431,11 +425,7 @@ describe('Samples of ages', () => {
   it.each([{ finishes }, { mayFinish }])(
     'are not needed if all thresholds are known: %o',
     (one) => {
-      expect(
-        checkSync(
-          pollingUntil((ms) => ms < 0, one),
-        ).verdict,
-      ).toBe('violated');
+      expect(checkSync(pollingUntil((ms) => ms < 0, one)).verdict).toBe('violated');
     },
   );
 
@@ -456,8 +446,7 @@ describe('A result', () => {
   const unfollowed = finishingAt((ms) => never(ms / 3000));
 
   it('has the worst verdict of its properties, and the scope of each', () => {
-    const json = (protocol: Protocol) =>
-      checkJson(checkSync(protocol), { spec: '', seconds: 0 });
+    const json = (protocol: Protocol) => checkJson(checkSync(protocol), { spec: '', seconds: 0 });
     expect(json(finishingAt(never))).toMatchObject({
       verdict: 'holds',
       aging: { verdict: 'holds' },
@@ -614,10 +603,6 @@ describe('The library refuses a saved clock', () => {
   it('and finds the bug once the clock is saved as the error says', () => {
     const fixed = { now: () => Date.now(), unused: SavedDate.now };
     expect(checkSync(expiring(() => Math.floor(fixed.now() / 1000))).verdict).toBe('violated');
-    expect(
-      checkSync(
-        expiring(() => Math.sign(fixed.now())),
-      ).verdict,
-    ).toMatch(/^holds/);
+    expect(checkSync(expiring(() => Math.sign(fixed.now()))).verdict).toMatch(/^holds/);
   });
 });

@@ -15,7 +15,9 @@ export function checkWithoutZones(
   options: AsyncCheckOptions = {},
   omitted: readonly string[] = [],
 ): CheckResult {
-  const starts = Object.fromEntries(Object.entries(portableStarts).filter(([id]) => !omitted.includes(id)));
+  const starts = Object.fromEntries(
+    Object.entries(portableStarts).filter(([id]) => !omitted.includes(id)),
+  );
   return runCheck(modelToCheck(protocol, options), options, {
     search: (model, given) => runSchedule(model, given, { starts }),
   }) as CheckResult;

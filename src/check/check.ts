@@ -78,7 +78,12 @@ export class CheckRun extends PlainRun {
     const signal = { aborted: outcome.ending === 'interrupted' };
     // A check may search a second time, to watch for calls of the computer's clock.
     const searches: Search[] = [
-      (_, options) => runSchedule(outcome.model, { ...options, budgets: undefined }, { starts: allStarts, named }),
+      (_, options) =>
+        runSchedule(
+          outcome.model,
+          { ...options, budgets: undefined },
+          { starts: allStarts, named },
+        ),
     ];
     const search: Search = (model, options) => (searches.pop() ?? searchAtOnce)(model, options);
     const options = { ...this.#options, search: 'breadth-first', symbolic: false, signal } as const;

@@ -290,7 +290,9 @@ export function takesTurns(
   modes: readonly SearchMode[],
   { machine }: Pick<Protocol, 'machine'>,
 ): boolean {
-  const isAlone = modes.some((mode) => mode === 'plain' || searchModes[mode].ignores.includes('auto'));
+  const isAlone = modes.some(
+    (mode) => mode === 'plain' || searchModes[mode].ignores.includes('auto'),
+  );
   return !isAlone && machine === undefined;
 }
 

@@ -8,7 +8,6 @@ import { Climb } from '../../../src/searches/climb/climb.ts';
 import { partKey } from '../../../src/searches/coverage-log.ts';
 import { partsOnTrace } from '../../../src/searches/exercised-parts.ts';
 
-
 /** A mailer that only looks at the head of its queue. Bounced mails stay there. */
 function mailer(window: number): Protocol {
   const chart = createMachine({

@@ -48,9 +48,7 @@ describe('Budgets that Faultline chooses', () => {
   });
 
   it('find a wait that is a millisecond too long', () => {
-    expect(checkSync(tickets, { parameters: { validMs: 60_001 } }).verdict).toBe(
-      'violated',
-    );
+    expect(checkSync(tickets, { parameters: { validMs: 60_001 } }).verdict).toBe('violated');
   });
 
   it.each([drafts, keypads])(

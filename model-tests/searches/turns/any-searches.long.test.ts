@@ -55,7 +55,10 @@ it('CheckRun has the verdicts and the counts of a check with the plain search', 
     const choices = { parameters: { fixed }, time: { horizon: 8 } };
     const run = new CheckRun(modelOf(deadlines, choices));
     while (run.advance(1000));
-    const { verdict, distinctStates } = checkSync(deadlines, { ...choices, search: 'breadth-first' });
+    const { verdict, distinctStates } = checkSync(deadlines, {
+      ...choices,
+      search: 'breadth-first',
+    });
     expect(run.result()).toMatchObject({ verdict, distinctStates });
   }
 });

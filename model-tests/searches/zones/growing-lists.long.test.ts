@@ -55,7 +55,6 @@ function journal(isBad: (state: Journal) => boolean, pollMs?: number) {
   });
 }
 
-
 /** Two entries are 7 ms apart, and the journal has been flushed. */
 function isCloseAfter(writes: number, flushes: number) {
   return ({ entries, flushes: count }: Journal) =>
@@ -84,9 +83,7 @@ describe('Zones in a timed model whose list grows', () => {
   });
 
   it('get an offer of a budget, at every millisecond', () => {
-    const result = checkSync(
-      journal(({ flushes }) => flushes < 0),
-    );
+    const result = checkSync(journal(({ flushes }) => flushes < 0));
     expect(verdictOrOffer(result)).toBe('offered');
     expect(result.properties[0]!.scope).toEqual({
       budgets: { node: { write: expect.any(Number) } },

@@ -216,11 +216,7 @@ export class Original {
     const ofZones = zones?.isExplored === true ? zones.measureCoverage().items : [];
     this.#knowsAllSteps =
       zones?.isExplored === true ||
-      !(
-        check.readsClock ||
-        drifts(check.model) ||
-        outcome.model.budgets !== check.model.budgets
-      );
+      !(check.readsClock || drifts(check.model) || outcome.model.budgets !== check.model.budgets);
     for (const { role, chart } of this.model.processes) {
       const passed = new Set([
         ...steps.partsPassed(role),

@@ -223,7 +223,9 @@ export function restsOnChosenBound(check: CheckState): boolean {
   const variant = aged ?? check.primary;
   if (variant.isDecided) return false;
   const lacksAllTime = check.readsClock && (aged === undefined || !hasProver(aged));
-  return lacksAllTime || check.searches.some(({ outcome }) => outcome?.bound) || needsBound(variant);
+  return (
+    lacksAllTime || check.searches.some(({ outcome }) => outcome?.bound) || needsBound(variant)
+  );
 }
 
 /**

@@ -246,5 +246,7 @@ function giveUp(variant: Variant, why: string): readonly Variant[] {
  * (horizon).
  */
 function allowsZones({ starts, model }: CheckState): boolean {
-  return starts?.zones !== undefined && (model.protocol.machine ?? model.time.horizon) === undefined;
+  return (
+    starts?.zones !== undefined && (model.protocol.machine ?? model.time.horizon) === undefined
+  );
 }

@@ -71,8 +71,7 @@ export class ProgressReporter {
     if (run === undefined) return;
     const { stateSlots } = run.system;
     const { store, ending } = run.search;
-    if (ending === undefined && !check.knows('growth'))
-      onLargest?.(() => largestParts(stateSlots));
+    if (ending === undefined && !check.knows('growth')) onLargest?.(() => largestParts(stateSlots));
     if (store.count < this.#nextHintStates) return;
     this.#nextHintStates = growthHints.factor * store.count;
     onGrowth?.(() => growthUntil('running', stateSlots, aids.probeGrowth));

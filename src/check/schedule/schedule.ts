@@ -159,7 +159,8 @@ export class Scheduler {
   #restartPostponed(): void {
     for (const search of this.check.searches.filter(({ state }) => state === 'postponed')) {
       const { variant } = search;
-      if (this.check.isFinal || variant.isOver || exceedsCallersWork(variant)) search.state = 'abandoned';
+      if (this.check.isFinal || variant.isOver || exceedsCallersWork(variant))
+        search.state = 'abandoned';
       else search.restart();
     }
   }
@@ -299,7 +300,8 @@ export class Scheduler {
         const isFinishing = sliced.run?.search.ending !== undefined;
         if (isFinishing) this.#freeMemory(search);
         yield* this.#pause(search, sliced);
-        const isUp = search.work >= workBefore + turnWorkOf(search) || sliced.isAtMilestone === true;
+        const isUp =
+          search.work >= workBefore + turnWorkOf(search) || sliced.isAtMilestone === true;
         isOver = check.stop !== undefined || (isUp && !isFinishing && sliced.isInSlice !== true);
       }
       this.#noteReport(search, sliced);

@@ -60,7 +60,8 @@ export function isDue(id: RowId, variant: Variant): boolean {
   const isNamed = id === 'horizon' && check.hasNamedSearch;
   const isBlocked = () => !isNamed && holds(row.unless ?? [], variant);
   // A plain search starts even if it gets no work, because the result needs a number of states.
-  if (row.phase === 'look' && row.proves !== 'nothing') return hasNeeds(id, variant) && !isBlocked();
+  if (row.phase === 'look' && row.proves !== 'nothing')
+    return hasNeeds(id, variant) && !isBlocked();
   if (check.stop !== undefined || (check.oddDelay && row.needsNoTick !== true)) return false;
   if (check.isFinal && !holds(row.shortensIf ?? [], variant)) return false;
   const isAtWork = ({ state, share, row: { phase } }: ScheduledSearch) =>

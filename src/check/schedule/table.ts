@@ -100,7 +100,11 @@ export const searchTable = {
         'zones have decided a similar model',
       ],
     ],
-    unless: ['it is a single machine', 'your bounds may cut off runs', 'ticks have covered all runs'],
+    unless: [
+      'it is a single machine',
+      'your bounds may cut off runs',
+      'ticks have covered all runs',
+    ],
     trial: {
       cases: [
         ['only a run between ticks is left to find', 'brief'],

@@ -4,7 +4,6 @@ import { checkSync } from '../../check/check.ts';
 import { defineProtocol } from '../../protocol/protocol.ts';
 import { role } from '../../protocol/role.ts';
 
-
 /** Checks a door that opens only if a knock comes strictly between two times. A tick has 100 ms. */
 function checkDoor(afterMs: number, beforeMs: number) {
   const door = createMachine({
