@@ -72,7 +72,7 @@ const plainStatesMax = 2_000_000;
  * The limits of the search that checks all runs up to a bound: the number of timeouts and stimuli
  * in a run, and the number of states.
  */
-const boundLimits = { eventsMax: 100, statesMax: 50_000 };
+const boundedCheck = { eventsMax: 100, statesMax: 50_000 };
 const plain = { search: 'breadth-first', symmetry: false, depthMax: undefined } as const;
 
 /**
@@ -185,8 +185,8 @@ async function withCompleteBound(
   const { settings, model, checked } = whole;
   const isOpen = isCutShort(checked.ending) && worstFound([whole, ...others]) === undefined;
   if (!isOpen || checked.bound !== undefined) return whole;
-  const statesMax = Math.min(checked.distinct, boundLimits.statesMax);
-  const asked = { ...choicesOf(model.protocol, settings), ...boundLimits, statesMax };
+  const statesMax = Math.min(checked.distinct, boundedCheck.statesMax);
+  const asked = { ...choicesOf(model.protocol, settings), ...boundedCheck, statesMax };
   const found = checkedOf(await checkWith(model.protocol, asked), settings.spec);
   // The bounded search follows long chains of messages first, so it can find a violation that the
   // other searches missed.

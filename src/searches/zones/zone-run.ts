@@ -34,6 +34,7 @@ import {
 } from './zone-store.ts';
 import { walkZones } from './zone-walk.ts';
 import { withoutBudgets } from '../../protocol/budgets.ts';
+import { isDataTooLarge } from '../../protocol/values/data-size.ts';
 
 /**
  * The number and the length of the random walks that come before the systematic exploration of
@@ -659,6 +660,7 @@ export class ZoneRun {
    */
   *#meetInZone(node: ZoneNode, goal: ZoneGoal, hints: Hints): Pausable<void> {
     const error = goal.error!;
+    if (isDataTooLarge(error)) throw new UnboundedGrowth('a context or message grows too large');
     if (error instanceof Unsupported) this.steps.fields.demote(error.variables);
     if (this.#onlyLearns && !this.#isStale)
       this.#hasMetUnfollowedCode ||= !(error instanceof UnboundedGrowth);
