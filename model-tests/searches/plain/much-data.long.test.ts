@@ -156,6 +156,7 @@ function checkElection<Votes>(
       }),
       properties: ({ invariant }) => ({ good: invariant('it is good', isGood) }),
     }),
+    { search: 'breadth-first' },
   );
 }
 

@@ -333,7 +333,8 @@ describe('A stimulus', () => {
     };
     const config = { context: () => ({ list: [{ id: 0 }], count: 0 }), on: { take }, ...more };
     const stimuli = (given: Given) => wrapping(given).slice(1);
-    expect(checkSync(never(() => false, config, { stimuli })).depth).toBeGreaterThanOrEqual(steps);
+    const protocol = never(() => false, config, { stimuli });
+    expect(checkSync(protocol, { search: 'breadth-first' }).depth).toBeGreaterThanOrEqual(steps);
   });
 
   const finishing = {
