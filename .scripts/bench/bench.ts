@@ -181,14 +181,9 @@ function runScript(file: string, model: BenchModel): unknown {
  */
 function measureCheck(
   command: readonly string[],
-  { keepsGrowing = false, printsSummary = false }: BenchModel,
+  { keepsGrowing = false }: BenchModel,
 ): Cost {
-  // `--json` alone would start with the plain search, instead of the command's default.
-  const asJson = runCheckCommand([...command, '--json', '--search', 'auto']);
-  const { status, stdout, output } = {
-    ...(printsSummary ? runCheckCommand(command) : asJson),
-    stdout: asJson.stdout,
-  };
+  const { status, stdout, output } = runCheckCommand([...command, '--json']);
   // The exit code is 1 for "violated", and 3 for "unknown".
   const hasVerdict = (status === 0 || status === 1 || status === 3) && stdout !== '';
   const result = hasVerdict ? (JSON.parse(stdout) as CheckJson) : undefined;
@@ -196,10 +191,7 @@ function measureCheck(
     const ending = result === undefined ? `exit code ${status}` : `"${result.verdict}"`;
     throw new Error(`"faultline check ${command.join(' ')}" unexpectedly ends with ${ending}.`);
   }
-  // For JSON, the check also searches up to a horizon, and counts those states.
-  const distinctStates =
-    (printsSummary ? result.aging?.states : undefined) ?? result.distinctStates;
-  const { verdict, bound, generatedStates, localSteps, searches = [] } = result;
+  const { verdict, bound, distinctStates, generatedStates, localSteps, searches = [] } = result;
   const budgets = result.properties.flatMap(({ scope }) => listBudgets(scope?.budgets));
   return {
     ...(JSON.parse(output[3]!) as Pick<Cost, 'cpuSeconds' | 'wallSeconds' | 'peakRssBytes'>),

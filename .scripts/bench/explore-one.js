@@ -63,7 +63,7 @@ async function explore() {
   };
   const whole = auto ? withoutObsolete(protocol) : protocol;
   return check(liveness && only === undefined ? whole : reduced, {
-    ...(auto && { search: 'auto' }),
+    search: auto ? 'auto' : 'breadth-first',
     ...(size && { size }),
     parameters,
     symmetry,

@@ -58,11 +58,6 @@ export interface BenchModel {
    * "holds".
    */
   readonly keepsGrowing?: boolean;
-  /**
-   * For a command, whether the timed run prints the usual summary. A second run with `--json` then
-   * gives the counts.
-   */
-  readonly printsSummary?: boolean;
   /** The only properties to check. */
   readonly only?: readonly string[];
 }
@@ -160,7 +155,6 @@ const budgeted = (
     name: `budgets: ${name}, ${isDeclared ? 'declared' : 'chosen'}`,
     command: [...command, ...(isDeclared ? ['--budget', `${source}=2`] : [])],
     keepsGrowing: true,
-    printsSummary: true,
     goal: [isDeclared ? 1 : 2.5, yardstick.name],
     peakRssBytesMax: 500 * 2 ** 20,
     runsMax: 1,
@@ -206,7 +200,6 @@ const deep = (
 const design = (name: string): BenchModel => ({
   name: `design: ${name}`,
   command: [`.scripts/bench/designs/${name}.ts`, '--fixed'],
-  printsSummary: true,
 });
 
 /**
@@ -216,7 +209,6 @@ const design = (name: string): BenchModel => ({
 const byDefault = (factor: number, line: string): BenchModel => ({
   name: `defaults: ${line}`,
   command: line.split(' '),
-  printsSummary: true,
   goal: [factor, yardstick.name],
   peakRssBytesMax: 2 ** 30,
   runsMax: 1,

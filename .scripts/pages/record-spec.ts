@@ -124,7 +124,7 @@ const reportCpu =
 
 async function checkSize(id: string, size: string): Promise<TimedCheck> {
   const [node, main] = program;
-  const flags = Object.entries(optionsFor(size)).flatMap(([name, value]) => [`--${name}`, value]);
+  const flags = ['--size', size, '--search', optionsFor(size).search === 'auto' ? 'auto' : 'plain'];
   const command = [node, '--import', reportCpu, main, 'check', id, ...flags, '--json'];
   const { stdout, stderr } = await run(command);
   const cpuSeconds = Math.round(Number(/CPU (.+)/.exec(stderr)?.[1]) * 10) / 10;
@@ -179,7 +179,7 @@ async function findSize(
   const { violates } = protocol.mutations[mutation]!;
   const holding = Object.keys(protocol.sizes)
     // The length of a mutation's counterexample comes from the plain search.
-    .filter((size) => optionsFor(size).search === undefined)
+    .filter((size) => optionsFor(size).search === 'breadth-first')
     .filter(
       (size) =>
         protocol.expectationsFor(modelOf(protocol, { size }).parameters)[violates] !== 'violated',

@@ -77,8 +77,8 @@ export function specFile(spec: string): string {
  * The options with which a size is recorded. The plain search has exact counts, but never finishes
  * with real durations. Size `full` is recorded as the README's command checks it.
  */
-export function optionsFor(size: string): { readonly size: string; readonly search?: 'auto' } {
-  return size === 'real' || size === 'full' ? { size, search: 'auto' } : { size };
+export function optionsFor(size: string) {
+  return { size, search: size === 'real' || size === 'full' ? 'auto' : 'breadth-first' } as const;
 }
 
 /** The recorded doubts about one property. */

@@ -1,11 +1,11 @@
 import {
-  checkSync,
   propertiesFor,
   type CheckResult,
   type Fairness,
   type PropertyResult,
   type Protocol,
 } from '#faultline';
+import { checkPlain } from '../../support/check-plain.ts';
 
 type Tools = ReturnType<typeof propertiesFor<Record<string, never>>>;
 
@@ -30,7 +30,7 @@ export function askedOf(
   property: Protocol['properties'][string],
   options: Parameters<typeof checkSync>[1] = {},
 ): PropertyResult & Pick<CheckResult, 'distinctStates'> {
-  const { properties, distinctStates } = checkSync(asking(protocol, { asked: property }), options);
+  const { properties, distinctStates } = checkPlain(asking(protocol, { asked: property }), options);
   return { ...(properties[0] as PropertyResult), distinctStates };
 }
 

@@ -1,10 +1,10 @@
-import { checkSync } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { twoPhaseCommitAbstract } from '../../../specs/two-phase-commit-abstract/spec.ts';
 import { backupTransactionManager } from './backup-transaction-manager.ts';
 import { countsOf, verdictsOf } from './counts.ts';
 import { independentSagas } from './independent-sagas.ts';
 import { transactionCommit } from './transaction-commit.ts';
+import { checkPlain } from '../../support/check-plain.ts';
 
 describe('Transaction commit', () => {
   it.each([
@@ -12,7 +12,7 @@ describe('Transaction commit', () => {
     { resourceManagers: 3, counts: [34, 94, 7] },
   ])('has the counts of TLC with $resourceManagers resource managers', (row) => {
     const { counts, ...parameters } = row;
-    const result = checkSync(transactionCommit, { parameters });
+    const result = checkPlain(transactionCommit, { parameters });
     expect(countsOf(result)).toEqual(counts);
     expect(verdictsOf(result)).toEqual({ consistent: 'holds', commits: 'holds', aborts: 'holds' });
   });
@@ -27,7 +27,7 @@ describe('Two-phase commit without failures', () => {
     { resourceManagers: 7, counts: [296_448, 2_744_706, 23] },
   ])('has the counts of TLC with $resourceManagers resource managers', (row) => {
     const { counts, ...parameters } = row;
-    const result = checkSync(twoPhaseCommitAbstract, { parameters });
+    const result = checkPlain(twoPhaseCommitAbstract, { parameters });
     expect(countsOf(result)).toEqual(counts);
     expect(verdictsOf(result)).toEqual({
       consistent: 'holds',
@@ -40,7 +40,7 @@ describe('Two-phase commit without failures', () => {
 describe('Two-phase commit with a backup transaction manager', () => {
   it('has the counts of TLC with 2 resource managers, when both kinds of manager may fail', () => {
     const parameters = { resourceManagers: 2, rmMayFail: true, tmMayFail: true };
-    const result = checkSync(backupTransactionManager, { parameters });
+    const result = checkPlain(backupTransactionManager, { parameters });
     expect(countsOf(result)).toEqual([257, 738, 12]);
     expect(verdictsOf(result)).toEqual({
       consistency: 'holds',
@@ -52,7 +52,7 @@ describe('Two-phase commit with a backup transaction manager', () => {
 
 describe('Independent sagas', () => {
   it('has the state count of Specl with 3 sagas', () => {
-    const result = checkSync(independentSagas);
+    const result = checkPlain(independentSagas);
     expect(result.distinctStates).toBe(5_832);
     expect(verdictsOf(result)).toEqual({
       committedComplete: 'holds',

@@ -1,4 +1,3 @@
-import { checkSync } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { alternatingBit } from './alternating-bit.ts';
 import { changRoberts } from './chang-roberts.ts';
@@ -7,6 +6,7 @@ import { pingPong } from './ping-pong.ts';
 import { registerAbd } from './register-abd.ts';
 import { terminationDetection } from './termination-detection.ts';
 import { vectorClocks } from './vector-clocks.ts';
+import { checkPlain } from '../../support/check-plain.ts';
 
 describe('Chang-Roberts leader election', () => {
   it.each([
@@ -14,7 +14,7 @@ describe('Chang-Roberts leader election', () => {
     { nodes: 4, counts: [823, 1_791, 15] },
   ])('has the counts of TLC with $nodes nodes', (row) => {
     const { counts, ...parameters } = row;
-    const result = checkSync(changRoberts, { parameters });
+    const result = checkPlain(changRoberts, { parameters });
     expect(countsOf(result)).toEqual(counts);
     expect(verdictsOf(result)).toEqual({ correctness: 'holds', canWin: 'holds' });
   });
@@ -26,7 +26,7 @@ describe('Termination detection on a ring', () => {
     { nodes: 3, counts: [302, 2_001, 9] },
   ])('has the counts of TLC with $nodes nodes', (row) => {
     const { counts, ...parameters } = row;
-    const result = checkSync(terminationDetection, { parameters });
+    const result = checkPlain(terminationDetection, { parameters });
     expect(countsOf(result)).toEqual(counts);
     expect(verdictsOf(result)).toEqual({
       terminationDetection: 'holds',
@@ -38,7 +38,7 @@ describe('Termination detection on a ring', () => {
 
 describe('Alternating bit', () => {
   it('has the counts of TLC with 2 values and channels of 2 messages', () => {
-    const result = checkSync(alternatingBit, { parameters: { queueMax: 2 } });
+    const result = checkPlain(alternatingBit, { parameters: { queueMax: 2 } });
     expect(countsOf(result)).toEqual([240, 1_392, 10]);
     expect(verdictsOf(result)).toEqual({ correctness: 'holds in bounds', canFill: 'holds' });
   });
@@ -51,7 +51,7 @@ describe('Vector clocks', () => {
     { processes: 3, tickMax: 1, counts: [123, 454, 8] },
   ])('have the counts of Specl with $processes processes and $tickMax ticks each', (row) => {
     const { counts, ...parameters } = row;
-    const result = checkSync(vectorClocks, { parameters });
+    const result = checkPlain(vectorClocks, { parameters });
     expect(countsOf(result)).toEqual(counts);
     expect(verdictsOf(result)).toEqual({
       selfAware: 'holds',
@@ -69,7 +69,7 @@ describe('Ping-pong', () => {
     { network: 'lossyDuplicating', numberMax: 1, distinct: 14 },
   ])('has the state count of Stateright on a $network network, up to $numberMax', (row) => {
     const { distinct, ...parameters } = row;
-    const result = checkSync(pingPong, { parameters });
+    const result = checkPlain(pingPong, { parameters });
     expect(result.distinctStates).toBe(distinct);
     expect(verdictsOf(result)).toEqual({ deltaWithin1: 'holds in bounds', canReachMax: 'holds' });
   });
@@ -77,13 +77,13 @@ describe('Ping-pong', () => {
 
 describe('A register', () => {
   it('has the state count of Stateright with 2 servers and 2 clients', () => {
-    const result = checkSync(registerAbd);
+    const result = checkPlain(registerAbd);
     expect(result.distinctStates).toBe(544);
     expect(verdictsOf(result)).toEqual({ valueChosen: 'holds', linearizable: 'holds' });
   });
 
   it('has a witness as long as that of Stateright for reading a written value', () => {
-    const { properties } = checkSync(registerAbd);
+    const { properties } = checkPlain(registerAbd);
     expect(properties.find(({ name }) => name === 'valueChosen')?.trace?.steps).toHaveLength(11);
   });
 });

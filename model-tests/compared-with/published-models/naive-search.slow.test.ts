@@ -1,4 +1,4 @@
-import { checkSync, modelOf, stateGraph, type StateGraph } from '#faultline';
+import { modelOf, stateGraph, type StateGraph } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { saga } from '../../../specs/saga/spec.ts';
 import { threePhaseCommit } from '../../../specs/three-phase-commit/spec.ts';
@@ -16,6 +16,7 @@ import { pingPong } from './ping-pong.ts';
 import { registerAbd } from './register-abd.ts';
 import { terminationDetection } from './termination-detection.ts';
 import { transactionCommit } from './transaction-commit.ts';
+import { checkPlain } from '../../support/check-plain.ts';
 
 type StateRecord = StateGraph['states'][number]['record'];
 
@@ -45,7 +46,7 @@ describe('The naive interpreter and the compiled system', () => {
     'find the same states and transitions of $protocol.title ($how)',
     ({ protocol, parameters }) => {
       const naive = naiveSearch(protocol, parameters);
-      const result = checkSync(protocol, { parameters, keepGoing: true });
+      const result = checkPlain(protocol, { parameters, keepGoing: true });
       expect(countsOf(result)).toEqual(naive.counts);
       const { states, edges } = stateGraph(protocol, { parameters });
       const recordOf = (id: number) => states[id]?.record as StateRecord;

@@ -1,7 +1,7 @@
-import { checkSync } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { countsOf, verdictsOf } from './counts.ts';
 import { paxos } from './paxos.ts';
+import { checkPlain } from '../../support/check-plain.ts';
 
 describe('Paxos', () => {
   it.each([
@@ -13,7 +13,7 @@ describe('Paxos', () => {
     'has the counts of TLC with $acceptors acceptors, $values values, ballots to $ballotMax',
     (row) => {
       const { counts, ...parameters } = row;
-      const result = checkSync(paxos, { parameters });
+      const result = checkPlain(paxos, { parameters });
       expect(countsOf(result)).toEqual(counts);
       expect(verdictsOf(result)).toEqual({
         agreement: 'holds',

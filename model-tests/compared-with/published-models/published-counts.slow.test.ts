@@ -1,4 +1,4 @@
-import { checkSync, stateGraph } from '#faultline';
+import { stateGraph } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { atomicCommitment } from './acp-nb.ts';
 import { backupTransactionManager } from './backup-transaction-manager.ts';
@@ -11,18 +11,19 @@ import { registerPaxos } from './register-paxos.ts';
 import { unreliableDetectorCommit } from './unreliable-detector-commit.ts';
 import { voteProof, waysToStep } from './vote-proof.ts';
 import { voting, type VotingState } from './voting.ts';
+import { checkPlain } from '../../support/check-plain.ts';
 
 describe('Two-phase commit with a backup transaction manager', () => {
   it('has the counts of TLC with 3 resource managers, when both kinds of manager may fail', () => {
     const parameters = { resourceManagers: 3, rmMayFail: true, tmMayFail: true };
-    const result = checkSync(backupTransactionManager, { parameters });
+    const result = checkPlain(backupTransactionManager, { parameters });
     expect([result.verdict, ...countsOf(result)]).toEqual(['holds', 1_245, 5_841, 15]);
   });
 });
 
 describe('Paxos Commit', () => {
   it('has the counts of TLC with 2 resource managers and 3 acceptors', () => {
-    const result = checkSync(paxosCommit);
+    const result = checkPlain(paxosCommit);
     expect([result.verdict, ...countsOf(result)]).toEqual(['holds', 1_321_761, 16_959_159, 28]);
   });
 });
@@ -30,14 +31,14 @@ describe('Paxos Commit', () => {
 describe('Paxos', () => {
   it('has the counts of TLC with 3 acceptors and 2 values', () => {
     const parameters = { acceptors: 3, values: 2, ballotMax: 1 };
-    const result = checkSync(paxos, { parameters });
+    const result = checkPlain(paxos, { parameters });
     expect([result.verdict, ...countsOf(result)]).toEqual(['holds', 3_921, 23_563, 17]);
   });
 });
 
 describe('A register by Paxos', () => {
   it('has the state count of Stateright with 3 servers and 2 clients', () => {
-    const result = checkSync(registerPaxos);
+    const result = checkPlain(registerPaxos);
     expect([result.verdict, result.distinctStates]).toEqual(['holds', 16_668]);
     const chosen = result.properties.find(({ name }) => name === 'valueChosen');
     expect(chosen?.trace?.steps).toHaveLength(8);
@@ -47,7 +48,7 @@ describe('A register by Paxos', () => {
 describe('Voting', () => {
   it('has the counts of TLC with 3 acceptors, 2 values and 3 ballots', () => {
     const parameters = { acceptors: 3, values: 2, ballotMax: 2 };
-    expect(countsOf(checkSync(voting, { parameters }))).toEqual([6_752, 41_017, 16]);
+    expect(countsOf(checkPlain(voting, { parameters }))).toEqual([6_752, 41_017, 16]);
   });
 });
 
@@ -55,7 +56,7 @@ describe('Voting as in VoteProof.tla', () => {
   // TLC, run with several workers, reports a depth of 15. The breadth-first depth of the same
   // states and steps is 14: workers that run ahead of each other can only find a longer path.
   it('has the state count of TLC with 3 acceptors, 2 values and 3 ballots', () => {
-    const { verdict, distinctStates, depth } = checkSync(voteProof);
+    const { verdict, distinctStates, depth } = checkPlain(voteProof);
     expect([verdict, distinctStates, depth]).toEqual(['holds', 6_962, 14]);
   });
 
@@ -74,7 +75,7 @@ describe('Atomic commitment with a simple broadcast', () => {
   // With 3 participants, it also has those of TLC: 54,944 states in 218,352 steps, up to depth 21.
   it('has the counts of a naive search with 2 participants and any votes', () => {
     const parameters = { participants: 2, broadcast: 'simple' };
-    const result = checkSync(atomicCommitment, { parameters });
+    const result = checkPlain(atomicCommitment, { parameters });
     expect(result.verdict).toBe('holds');
     expect(countsOf(result)).toEqual(naiveCounts(atomicCommitment, { parameters }));
   });
@@ -82,26 +83,26 @@ describe('Atomic commitment with a simple broadcast', () => {
 
 describe('Atomic commitment with failure detectors', () => {
   it('has the counts of TLC with 3 participants, if every suspicion is right', () => {
-    const result = checkSync(failureDetectorCommit);
+    const result = checkPlain(failureDetectorCommit);
     expect([result.verdict, ...countsOf(result)]).toEqual(['holds', 24_922, 159_538, 16]);
   });
 
   it('has the counts of TLC with 2 participants, if any suspicion may be wrong', () => {
-    const result = checkSync(unreliableDetectorCommit);
+    const result = checkPlain(unreliableDetectorCommit);
     expect([result.verdict, ...countsOf(result)]).toEqual(['holds', 3_016, 49_592, 7]);
   });
 });
 
 describe('Non-blocking atomic commitment', () => {
   it('violates agreement if a decision is adopted before it is forwarded, as ACP_NB_WRONG_TLA.tla shows', () => {
-    const { properties } = checkSync(atomicCommitment, { mutation: 'deliver-before-forward' });
+    const { properties } = checkPlain(atomicCommitment, { mutation: 'deliver-before-forward' });
     const agreement = properties.find(({ name }) => name === 'agreement');
     expect(agreement?.verdict).toBe('violated');
     expect(agreement?.trace?.steps).toHaveLength(13);
   });
 
   it('has the counts of TLC with 2 participants and any votes', () => {
-    const result = checkSync(atomicCommitment, { parameters: { participants: 2 } });
+    const result = checkPlain(atomicCommitment, { parameters: { participants: 2 } });
     expect(countsOf(result)).toEqual([4_284, 23_988, 19]);
     expect(verdictsOf(result)).toEqual({
       agreement: 'holds',

@@ -1,19 +1,20 @@
-import { checkSync, type Protocol } from '#faultline';
+import { type Protocol } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { countsOf, verdictsOf } from './counts.ts';
 import { dieHard } from './die-hard.ts';
 import { racingCounters } from './racing-counters.ts';
 import { riverCrossing } from './river-crossing.ts';
+import { checkPlain } from '../../support/check-plain.ts';
 
 /** The verdict on the only property and the length of its witness. */
 function witnessOf(protocol: Protocol, parameters: Readonly<Record<string, number>>) {
-  const [property] = checkSync(protocol, { parameters, keepGoing: true }).properties;
+  const [property] = checkPlain(protocol, { parameters, keepGoing: true }).properties;
   return [property?.verdict, property?.trace?.steps.length];
 }
 
 describe('Reachability', () => {
   it('finds four gallons in six steps, with the state count of TLC', () => {
-    const result = checkSync(dieHard);
+    const result = checkPlain(dieHard);
     expect(result.properties[0]?.trace?.steps).toHaveLength(6);
     // Each of six actions is always enabled.
     expect(countsOf(result).slice(0, 2)).toEqual([16, 1 + 16 * 6]);
@@ -38,7 +39,7 @@ describe('Reachability', () => {
   );
 
   it('finds a final count of 2, but never 1, for two processes that increment a counter repeatedly', () => {
-    const result = checkSync(racingCounters, { parameters: { times: 3 }, keepGoing: true });
+    const result = checkPlain(racingCounters, { parameters: { times: 3 }, keepGoing: true });
     expect(verdictsOf(result)).toEqual({
       endsWithAll: 'holds',
       endsWithTwo: 'holds',

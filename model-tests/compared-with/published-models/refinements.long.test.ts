@@ -1,10 +1,11 @@
-import { abstractTrace, checkSync, propertiesFor, stateGraph, type Protocol } from '#faultline';
+import { abstractTrace, propertiesFor, stateGraph, type Protocol } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { twoPhaseCommitAbstract } from '../../../specs/two-phase-commit-abstract/spec.ts';
 import { messagesOf, type PaxosState } from './paxos-state.ts';
 import { paxos } from './paxos.ts';
 import { transactionCommit } from './transaction-commit.ts';
 import { chosenIn, consensus, sortedVotes, voting, type VotingState } from './voting.ts';
+import { checkPlain } from '../../support/check-plain.ts';
 
 const { refines } = propertiesFor();
 
@@ -117,12 +118,12 @@ function orbitOf(processes: readonly { readonly context: unknown }[]): string | 
 
 describe('A published refinement', () => {
   it.each([1, 2, 3, 4])('holds: TwoPhase.tla of TCommit.tla, %i managers', (resourceManagers) => {
-    const result = checkSync(twoPhase, { parameters: { resourceManagers } });
+    const result = checkPlain(twoPhase, { parameters: { resourceManagers } });
     expect(result.verdict).toBe('holds');
   });
 
   it('holds: Voting.tla of Consensus.tla', () => {
-    const result = checkSync(votes);
+    const result = checkPlain(votes);
     expect(result.verdict).toBe('holds');
     // MCVoting.cfg: 77 states up to a permutation of acceptors and values, and a depth of 11.
     expect(
@@ -135,13 +136,13 @@ describe('A published refinement', () => {
     { acceptors: 2, values: 2, ballotMax: 1 },
     { acceptors: 3, values: 1, ballotMax: 1 },
   ])('holds: Paxos.tla of Voting.tla, $acceptors acceptors and $values values', (parameters) => {
-    expect(checkSync(messages, { parameters }).verdict).toBe('holds');
+    expect(checkPlain(messages, { parameters }).verdict).toBe('holds');
   });
 
   it.each(Object.keys(twoPhaseCommitAbstract.mutations))(
     'is violated by a mutation of TwoPhase.tla: %s',
     (mutation) => {
-      const [refined] = checkSync(twoPhase, { mutation, keepGoing: true }).properties;
+      const [refined] = checkPlain(twoPhase, { mutation, keepGoing: true }).properties;
       expect(refined?.verdict).toBe('violated');
       const seen = refined?.trace && abstractTrace(refined.trace, 'refined');
       expect(seen?.steps.at(-1)?.kind).toBe('breaks');
@@ -157,6 +158,6 @@ describe('A published refinement', () => {
       const context = { chosen: values.length > 1 ? values : (values[0] ?? null) };
       return { processes: { consensus: { state: values.length > 0 ? 'done' : 'open', context } } };
     });
-    expect(checkSync(refining(voting, single)).verdict).toBe('violated');
+    expect(checkPlain(refining(voting, single)).verdict).toBe('violated');
   });
 });
