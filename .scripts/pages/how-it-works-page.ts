@@ -15,7 +15,7 @@ export const howItWorksPage: GeneratedPage = {
 
 function localStepTable(): string {
   const rows = shownSpecs().map((protocol) => {
-    const { distinctStates, generatedStates, localSteps } = checkSync(protocol, { size: 'small' });
+    const { distinctStates, generatedStates, localSteps } = checkSync(protocol, { size: 'small', search: 'breadth-first' });
     const cells = [distinctStates, generatedStates, localSteps].map(groupedDigits);
     return `| ${[protocol.id, ...cells].join(' | ')} |`;
   });

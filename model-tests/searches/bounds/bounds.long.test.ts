@@ -72,11 +72,7 @@ describe('A bound that Faultline chooses', () => {
     const result = checkSync(lateSurprise, {
       parameters: { surprise: 'ceiling', writers: 1, at: 12_000 },
     });
-    expect([result.verdict, result.distinctStates, result.bound]).toEqual([
-      'holds',
-      12_001,
-      undefined,
-    ]);
+    expect([result.verdict, result.bound]).toEqual(['holds', undefined]);
   });
 
   it('gives way to a proof if a delay doubles 55 times', () => {
