@@ -1,12 +1,15 @@
 import {
   check,
   checkText,
+  defineProtocol,
   plainPalette,
   propertiesFor,
+  role,
   type CheckResult,
   type Protocol,
 } from '#faultline';
 import { describe, expect, it } from 'vitest';
+import { assign, createMachine } from 'xstate';
 import { exitCodeOf } from '../../src/cli/options/options.ts';
 import type { View } from '../../src/protocol/view.ts';
 import { bugs } from '../searches/covering/bugs.ts';
@@ -149,5 +152,61 @@ describe('A default horizon', () => {
   it.each([12, 20])('is not needed for %i retries', async (tries) => {
     const { verdict, aging } = await check(lateRetry(tries, 110));
     expect([verdict, aging?.why]).toEqual(['violated', undefined]);
+  });
+});
+
+describe('A check that is stopped between two searches has no pass', () => {
+  const retrying = createMachine({
+    context: { attempts: 0 },
+    initial: 'trying',
+    states: {
+      trying: {
+        after: {
+          1000: {
+            target: 'trying',
+            reenter: true,
+            actions: assign({ attempts: ({ context }) => context.attempts + 1 }),
+          },
+        },
+      },
+      done: {},
+    },
+  });
+  const livelock = defineProtocol({
+    id: 'livelock',
+    roles: () => ({ client: role(retrying) }),
+    properties: ({ eventually }) => ({
+      ends: eventually('it ends', (view) => view.process('client').matches('done')),
+    }),
+  });
+  const narrowWindow = defineProtocol({
+    id: 'window',
+    roles: () => ({
+      door: role(
+        createMachine({
+          initial: 'shut',
+          states: {
+            shut: { on: { push: { guard: () => Date.now() % 1000 === 500, target: 'open' } } },
+            open: {},
+          },
+        }),
+        { stimuli: ['push'] },
+      ),
+    }),
+    time: { timeouts: 'timed', tick: 1000 },
+    properties: ({ invariant }) => ({
+      shut: invariant('it stays shut', (view) => view.process('door').matches('shut')),
+    }),
+  });
+
+  it.each([
+    ['the climb has found a livelock beyond the bound', livelock, { eventsMax: 3 }],
+    ['a step between two ticks was tried', narrowWindow, { sampledAfterMs: 2000 }],
+  ])('before %s', async (_, protocol, options) => {
+    for (let calls = 1, isCut = true; isCut && calls < 150; calls += 1) {
+      const { verdict, ending } = await check(protocol, { ...options, isTimeUp: after(calls) });
+      expect(verdict, `after ${calls} calls`).toMatch(/unknown|violated/);
+      isCut = ending === 'interrupted';
+    }
   });
 });

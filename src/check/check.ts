@@ -69,8 +69,8 @@ export class CheckRun extends PlainRun {
   }
 
   /**
-   * The result, which is that of `check` with `search: 'breadth-first'`. If the search has not
-   * ended, the result so far.
+   * The result, derived as in `check` with `search: 'breadth-first'`. If the search has not ended,
+   * the result so far.
    */
   result(): CheckResult {
     const outcome = this.outcome();

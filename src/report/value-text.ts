@@ -174,18 +174,28 @@ export function assignmentTexts(
   inside: readonly InsideChange[],
 ): readonly string[] {
   const inserted = new Set(inside.flatMap(({ sign, path }) => (sign === '+' ? path : [])));
+  // Each list is scanned once, because a step may insert thousands of items.
+  const containers = new Map<string, { readonly around: unknown; readonly lastKept: number }>();
+  const containerAt = (keys: readonly string[]) => {
+    const around = keys.reduce((value, key) => partsOf(value)?.get(key), after);
+    const items = Array.isArray(around) ? around : [];
+    return {
+      around,
+      lastKept: items.findLastIndex((_, at) => !inserted.has([...keys, at].join('.'))),
+    };
+  };
   return inside.map(({ sign, path, before: old, after: now }) => {
     const keys = path.split('.').slice(0, -1);
-    const around = keys.reduce((value, key) => partsOf(value)?.get(key), after);
+    const { around, lastKept } = containers.getOrInsertComputed(JSON.stringify(keys), () =>
+      containerAt(keys),
+    );
     if (sign === '±' || !Array.isArray(around)) {
       return sign === '−' ? `${name}.${path} removed` : `${name}.${path}=${valueText(now)}`;
     }
     const list = [name, ...keys].join('.');
     if (sign === '−') return `${list}-=${valueText(old)}`;
     const index = Number(path.split('.').at(-1));
-    const isAppended = around.every(
-      (_, at) => at <= index || inserted.has([...keys, at].join('.')),
-    );
+    const isAppended = lastKept <= index;
     return `${list}+=${valueText(now)}${isAppended ? '' : ` at ${index}`}`;
   });
 }

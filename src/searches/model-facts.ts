@@ -103,6 +103,8 @@ export interface CompletedBudgets {
   readonly max: number;
   /** Whether no property is undecided within the budgets, so that the check can offer them. */
   readonly coversAll: boolean;
+  /** The transitions that the runs within the budgets take, as `Reached.transitions` names them. */
+  readonly reached: () => ReadonlySet<string>;
 }
 
 type ZoneFact =

@@ -60,9 +60,12 @@ describe('A search up to a horizon overrules the bound on copies', () => {
   });
 });
 
-it('Retries with a deadline hold for all time, and keep the counts up to the horizon', async () => {
+it('Retries with a deadline hold for all time, and the plain search counts up to the horizon', async () => {
   const parameters = { fixed: true };
-  const { aging, model, distinctStates } = await check(both, { parameters });
+  const { aging, model, distinctStates } = await check(both, {
+    parameters,
+    search: 'breadth-first',
+  });
   const plain = await check(both, { parameters, time: model.time, search: 'breadth-first' });
   expect([aging?.verdict, distinctStates]).toEqual(['holds', plain.distinctStates]);
 });

@@ -9,7 +9,8 @@ import { budgetsFrom, listBudgets } from '../../protocol/budgets.ts';
 import { showsWitness } from '../../protocol/property-scopes.ts';
 import type { ConfirmedGrowth, GrowthSource } from '../../searches/growth.ts';
 import type { FoundRun, Ledger, NoRun } from '../../searches/ledger-entry.ts';
-import type { SearchOutcome } from '../../searches/outcome.ts';
+import { once, type SearchOutcome } from '../../searches/outcome.ts';
+import { exercisedTransitions } from '../../searches/reached.ts';
 import {
   askingOnly,
   noProgress,
@@ -161,6 +162,7 @@ export class BudgetedChecks implements SlicedSearch {
         scopes,
         max,
         coversAll,
+        reached: once(() => exercisedTransitions(outcome)),
         nextWork: this.work - this.#shortRunsWork + nextWork,
       };
       isDoubling &&= isCheapRise(lastWork, work);

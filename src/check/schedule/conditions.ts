@@ -9,6 +9,7 @@ import { needsAllMessages } from '../../engine/verdict/obsolete-reduction.ts';
 import { SpecError } from '../../engine/verdict/trace.ts';
 import type { Model } from '../../protocol/model.ts';
 import { isLiveness } from '../../protocol/property.ts';
+import type { CompletedBudgets } from '../../searches/model-facts.ts';
 import { isZoneProperty } from '../../searches/zones/scope.ts';
 import { hasManyTicks } from '../ledger.ts';
 import { missesMoments } from '../outcome-entries.ts';
@@ -40,6 +41,8 @@ const conditions = {
   'nothing notices obsolete messages': ({ model }) => needsAllMessages(model) === undefined,
   'ignored messages are errors': ({ options }) => options.ignored === 'error',
   'you set `statesMax`': ({ options }) => options.statesMax !== undefined,
+  'it checks a mutant, one budget, or in the lab': ({ check: { options, settings, starts } }) =>
+    (options.mutant ?? settings.hasChosenBudgets) !== undefined || starts?.zones === undefined,
   'liveness has budgets': ({ model }) => hasBudgetedLiveness(model),
   'your bounds may cut off runs': ({ check }) => {
     if (check.model.time.horizon !== undefined) return check.doubtfulAtHorizon.length === 0;
@@ -106,8 +109,8 @@ const conditions = {
   'the provers have left out moments': ({ check }) =>
     !check.variants.some(hasProver) && !check.isCoveredInBudgets && !check.isCoveredAtAllMoments,
   'a step tells half ticks apart': ({ check }) =>
-    check.variants.some(({ tellsHalfTicks }) => tellsHalfTicks),
-  'a finer grid is complete': ({ check }) => check.gridsOf('finer grid')[0]?.isDecided === true,
+    check.variants.some(({ tellsHalfTicks }) => tellsHalfTicks) &&
+    check.gridsOf('finer grid')[0]?.isDecided !== true,
 
   // The results so far.
   'only deadlocks and liveness are left': (variant) => {
@@ -122,10 +125,13 @@ const conditions = {
     restsOnChosenBound(check) ||
     (!check.variants.some(hasProver) && check.searches.some(({ outcome }) => outcome?.bound)),
   'budgets may be offered': ({ check }) => check.triesBudgets || check.isCoveredInBudgets,
-  'budgets above 1 are complete': ({ check }) =>
-    check.isCoveredInBudgets && check.fact('completed budgets')!.max > 1,
+  'budgets above 1 are complete': ({ check }) => widenedBudgets(check) !== undefined,
+  'only runs beyond the budgets take some transition': ({ check }) =>
+    widenedBudgets(check)?.reached().isSupersetOf(check.reached.transitions) === false,
+  // In a timed model, each tick counts toward a bound on runs, so budgets cover far more.
   'a wide bound is complete': ({ check }) => {
-    if (check.isCoveredInBudgets || check.coveredScopes !== undefined) return true;
+    if (check.model.time.timeouts === 'timed' && check.isCoveredInBudgets) return true;
+    if (check.coveredScopes !== undefined) return true;
     const { bound, outcome } = check.fact('completed bound') ?? {};
     const isWide = bound && bound.max >= wideBound[bound.counts === 'steps' ? 'steps' : 'events'];
     return isWide === true && outcome!.properties.every(({ verdict }) => verdict !== 'unknown');
@@ -180,8 +186,9 @@ function mayBeInfinite(check: CheckState): boolean {
 }
 
 /** Whether the options allow a further prover, and the searches in ticks have no proof for it. */
-function mayAddProver({ primary, hasAllStates }: CheckState): boolean {
-  return primary.allowsHelpers && !hasAllStates && primary.hasOpen(isZoneProperty);
+function mayAddProver({ primary, hasAllStates, unproved, model }: CheckState): boolean {
+  const hasOpen = unproved.some((name) => isZoneProperty(model.properties[name]!));
+  return primary.allowsHelpers && !hasAllStates && hasOpen;
 }
 
 /**
@@ -250,6 +257,12 @@ function isShorterTraceNear({ check, first }: Variant): boolean {
       : trace!.steps.length,
   );
   return isNear(Math.min(...stepCounts));
+}
+
+/** The budgets that decide all properties, if they are above 1. Many bugs need two jobs. */
+function widenedBudgets(check: CheckState): CompletedBudgets | undefined {
+  const completed = check.fact('completed budgets');
+  return completed?.coversAll === true && completed.max > 1 ? completed : undefined;
 }
 
 function missesMomentsForZones(model: Model): boolean {

@@ -140,7 +140,11 @@ export class Scheduler {
       for (const variant of this.#variantsDueFor(id)) this.#add(id, variant);
   }
 
-  /** The variants on which the search of a row should start now. It starts once on each. */
+  /**
+   * The variants on which the search of a row should start now. It starts once on each. A search
+   * with a variant of its own is added even if the check was stopped: it might have refuted a pass,
+   * so the ledger must record that it was cut short.
+   */
   #variantsDueFor(id: RowId): readonly Variant[] {
     const { check } = this;
     const { on, phase } = searchTable[id];
@@ -151,7 +155,7 @@ export class Scheduler {
       const { first, searches } = variant;
       if (searches.some((search) => search.id === id)) return false;
       if (phase === 'look') return first === undefined && isDue(id, variant);
-      const mayJoin = first !== undefined && variant.whyUnsearchable === undefined;
+      const mayJoin = first !== undefined && (variant.whyUnsearchable ?? check.stop) === undefined;
       return mayJoin && isDue(id, variant) && isUsefulOn(id, variant);
     });
   }

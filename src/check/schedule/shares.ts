@@ -62,7 +62,7 @@ export function isDue(id: RowId, variant: Variant): boolean {
   // A plain search starts even if it gets no work, because the result needs a number of states.
   if (row.phase === 'look' && row.proves !== 'nothing')
     return hasNeeds(id, variant) && !isBlocked();
-  if (check.stop !== undefined || (check.oddDelay && row.needsNoTick !== true)) return false;
+  if (check.oddDelay !== undefined && row.needsNoTick !== true) return false;
   if (check.isFinal && !holds(row.shortensIf ?? [], variant)) return false;
   const isAtWork = ({ state, share, row: { phase } }: ScheduledSearch) =>
     state === 'running' && share?.isAwaited && phase === 'bound';
@@ -78,6 +78,7 @@ function hasNeeds(id: RowId, variant: Variant): boolean {
 /** Whether the search of a row has something to add to the other searches of a variant. */
 export function isUsefulOn(id: RowId, variant: Variant): boolean {
   if (variant.isOver || exceedsCallersWork(variant)) return false;
+  if (variant.timing === 'horizon' && holds(rowOf('horizon').unless!, variant)) return false;
   return !variant.isExplored || variant.hasOpen(rowOf(id).decides ?? (() => true));
 }
 
@@ -163,13 +164,13 @@ function shareOfZones(search: ScheduledSearch): WorkShare | undefined {
 /** A search within a bound raises that bound as long as the next one is expected to fit its work. */
 function shareOfBounding({ variant, id, status }: ScheduledSearch): WorkShare {
   const { ownWork = 0, workAtNextBound = 0 } = status;
-  const allowed = workIn(rowOf(id).work!, variant);
-  const workMax = Math.min(allowed, variant.check.settings.workMax ?? Infinity);
-  // Until there is a wide bound to offer, a costly next bound is still worth a try.
-  const hasWorkLeft =
-    allowed < workLimits[rowOf(id).work!.usually]
-      ? workAtNextBound < workMax && ownWork < overrunFactor * workMax
-      : ownWork < workMax;
+  const work = rowOf(id).work!;
+  const workMax = Math.min(workIn(work, variant), variant.check.settings.workMax ?? Infinity);
+  // Each case of the allowance has a bound to offer. Before that, even a costly bound is tried.
+  const hasOffer = work.cases!.some(([condition]) => holds(condition, variant));
+  const hasWorkLeft = hasOffer
+    ? workAtNextBound < workMax && ownWork < overrunFactor * workMax
+    : ownWork < workMax;
   if (!hasWorkLeft || !hasNeeds(id, variant)) return shares.paused;
   return isCutByStates(variant) ? shares.background : shares.full;
 }

@@ -1,6 +1,6 @@
 /**
- * The schedule: which searches run, in which order, and for how long. It only decides how soon an
- * answer comes, never whether a pass is right. `conditions.ts` defines each phrase in the table,
+ * The schedule: which searches run, in which order, and for how long. It decides how soon an
+ * answer comes, but can't make a pass wrong: that always has a proof, or the user's own bounds. `conditions.ts` defines each phrase in the table,
  * and `shares.ts` divides the work. The tables in `docs/how-it-works/12-choosing-searches.md` are
  * generated from this file.
  */
@@ -27,6 +27,8 @@ export const workLimits = {
   widen: 2_000_000,
   /** For a prover that may well never finish. Three in four proofs by zones take less. */
   attempt: 3_000_000,
+  /** For looking beyond the bound on offer, where there is reason to expect a bug. */
+  beyond: 5_000_000,
   /** For a shorter trace, or for errors in the charts, once the verdicts are known. */
   shorten: 7_500_000,
   /** For finding the first bound to offer, or a proof that no other search can give. */
@@ -200,7 +202,13 @@ export const searchTable = {
     proves: 'within a bound',
     needsNoTick: true,
     needs: ['a bound is the best result to expect'],
-    work: { cases: [['budgets above 1 are complete', 'widen']], usually: 'offer' },
+    work: {
+      cases: [
+        ['only runs beyond the budgets take some transition', 'beyond'],
+        ['budgets above 1 are complete', 'widen'],
+      ],
+      usually: 'offer',
+    },
   },
   cheapest: {
     phase: 'bound',
@@ -209,7 +217,7 @@ export const searchTable = {
     proves: 'within a bound',
     dropsObsolete: true,
     needs: ['no proof is expected'],
-    work: { cases: [['a wide bound is complete', 'brief']], usually: 'attempt' },
+    work: { cases: [['a wide bound is complete', 'brief']], usually: 'beyond' },
   },
   'finer grid': {
     phase: 'bound',
@@ -220,8 +228,8 @@ export const searchTable = {
     needs: ['the provers have left out moments'],
     work: {
       cases: [
-        ['a finer grid is complete', 'brief'],
         ['a step tells half ticks apart', 'promising'],
+        ['it checks a mutant, one budget, or in the lab', 'brief'],
       ],
       usually: 'widen',
     },
@@ -242,7 +250,7 @@ export const searchTable = {
     proves: 'all states',
     stateCost: 1,
     needs: ['the provers have left out moments'],
-    work: { usually: 'brief' },
+    work: { cases: [['it checks a mutant, one budget, or in the lab', 'brief']], usually: 'widen' },
   },
 } as const satisfies Record<string, SearchRow>;
 
@@ -295,7 +303,7 @@ export interface SearchRow<Phrase extends string = string> {
   readonly trial?: Allowance<Phrase>;
   /** How much work the check waits for in the phase `bound`. */
   readonly work?: Allowance<Phrase>;
-  /** Once the verdicts are known, the search only runs while this holds: the phase `shorten`. */
+  /** Once the verdicts are known, the search only runs while this holds, or if an option has named it. */
   readonly shortensIf?: Phrase;
 }
 
