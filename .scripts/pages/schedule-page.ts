@@ -1,5 +1,5 @@
 import {
-  phases,
+  checkPhases,
   rowIds,
   searchTable,
   workLimits,
@@ -29,7 +29,7 @@ function phaseTable(): string {
       : namesOf(rows.filter((row) => row.phase === phase));
   return tableOfRows(
     ['phase', 'what runs', 'until'],
-    Object.entries(phases).map(([phase, until]) => [phase, runningIn(phase), until]),
+    Object.entries(checkPhases).map(([phase, until]) => [phase, runningIn(phase), until]),
   );
 }
 

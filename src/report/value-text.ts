@@ -3,12 +3,17 @@ import { withTimeTexts } from '../protocol/clock-time.ts';
 import { isRecord } from '../protocol/records.ts';
 import { onOneLine, truncated, widthOf } from './text-layout.ts';
 
+/** A longer value would fill hundreds of lines, so only its start and its end are shown. */
+const valueLengthMax = 20_000;
+
 /** A value as text on one line. */
 export function valueText(value: unknown): string {
   if (value === undefined) return 'nothing';
-  return withTimeTexts(
-    typeof value === 'string' ? value : JSON.stringify(value).replaceAll('"…":"…"', '...'),
-  );
+  const text =
+    typeof value === 'string' ? value : JSON.stringify(value).replaceAll('"…":"…"', '...');
+  if (text.length <= valueLengthMax) return withTimeTexts(text);
+  const [start, end] = [text.slice(0, 100), text.slice(-100)].map((part) => part.toWellFormed());
+  return withTimeTexts(`${start} ... ${end} (${text.length} characters)`);
 }
 
 /** The innermost fields of a value, each with its own key only: `term=2`. */

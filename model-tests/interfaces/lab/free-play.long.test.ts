@@ -272,14 +272,14 @@ describe('the headline', () => {
     };
     expect(await answerWith()).toMatchObject({
       word: 'Not known yet',
-      line: 'No violation at sampled times: at every second of the first 2 minutes, without failures.',
+      line: 'No violation at sampled times: at every second of the first 64 seconds, without failures.',
       leftOut: 'times',
       accept: {
-        line: "time: { timeouts: 'timed', tick: 1000, horizon: 128 },",
-        acceptWith: ['--horizon', '128'],
+        line: "time: { timeouts: 'timed', tick: 1000, horizon: 64 },",
+        acceptWith: ['--horizon', '64'],
       },
     });
-    const { word, accept, line } = await answerWith(128);
+    const { word, accept, line } = await answerWith(64);
     expect([word, accept]).toEqual(['No', undefined]);
     // The further searches have tried a pause, a crash and a partition.
     expect(line).toMatch(

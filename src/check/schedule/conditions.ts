@@ -147,20 +147,26 @@ const conditions = {
 } satisfies Record<string, (variant: Variant) => boolean>;
 
 /** A phrase that the table of searches may use. */
-export type Condition = keyof typeof conditions;
+export type SearchCondition = keyof typeof conditions;
 
 /** A row of the table of searches. Its type makes the compiler reject an undefined phrase. */
-export function rowOf(id: RowId): SearchRow<Condition> {
+export function rowOf(id: RowId): SearchRow<SearchCondition> {
   return searchTable[id];
 }
 
 /** Whether a condition holds for a variant. Of a list of conditions, one must hold. */
-export function holds(condition: Condition | readonly Condition[], variant: Variant): boolean {
+export function holds(
+  condition: SearchCondition | readonly SearchCondition[],
+  variant: Variant,
+): boolean {
   return [condition].flat().some((one) => conditions[one](variant));
 }
 
 /** The work that an allowance gives a search on a variant now. */
-export function workIn({ cases = [], usually }: Allowance<Condition>, variant: Variant): number {
+export function workIn(
+  { cases = [], usually }: Allowance<SearchCondition>,
+  variant: Variant,
+): number {
   return workLimits[cases.find(([condition]) => holds(condition, variant))?.[1] ?? usually];
 }
 

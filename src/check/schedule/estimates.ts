@@ -197,7 +197,7 @@ export function isEndInSight(variant: Variant): boolean {
  * Whether a prover should give up, because all searches that store single states have ended and it
  * has done many times their work. With little memory, it could otherwise take arbitrarily long.
  */
-export function isOverdue({ variant, work }: ScheduledSearch): boolean {
+export function hasOutlastedOthers({ variant, work }: ScheduledSearch): boolean {
   const explicit = variant.searches.filter(({ row }) => row.stateCost);
   const theirWork = explicit.reduce((sum, search) => sum + search.work, 0);
   return !explicit.some(mayProve) && work > hopefulFactor * Math.max(theirWork, workLimits.offer);

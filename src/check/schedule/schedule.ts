@@ -26,7 +26,7 @@ import {
   mayBeReported,
 } from './record-findings.ts';
 import { isBackgroundSampling, mayProve, ScheduledSearch } from './scheduled-search.ts';
-import type { SchedulerSettings, Start } from './scheduler-settings.ts';
+import type { SchedulerSettings, StartSearch } from './scheduler-settings.ts';
 import { exceedsCallersWork, isDue, isUsefulOn, shareOf } from './shares.ts';
 import { startPlain } from './start-plain.ts';
 import { rowIds, searchTable, workLimits, type RowId } from './table.ts';
@@ -120,7 +120,7 @@ export class Scheduler {
   }
 
   /** How to start the search of a row. Undefined if the caller can't run it. */
-  #startOf(id: RowId): Start | undefined {
+  #startOf(id: RowId): StartSearch | undefined {
     const { starts, settings } = this.check;
     if (id !== 'plain' && id !== 'horizon') return starts?.[id];
     return settings.named?.start ?? starts?.[id] ?? startPlain;

@@ -6,15 +6,15 @@ import type { RowId } from './table.ts';
 import type { Variant } from './variant.ts';
 
 /** Starts a search on a variant. Returns a reason instead if the search doesn't suit the model. */
-export type Start = (variant: Variant) => SlicedSearch | string;
+export type StartSearch = (variant: Variant) => SlicedSearch | string;
 
 /** How to start the rows of the table of searches. A check skips the rows that are left out. */
-export type Starts = Readonly<Partial<Record<RowId, Start>>>;
+export type Starts = Readonly<Partial<Record<RowId, StartSearch>>>;
 
 /** A search that runs in the place of the plain search, and that no other prover in ticks joins. */
 export interface NamedSearch {
   readonly name: SearchName;
-  readonly start: Start;
+  readonly start: StartSearch;
 }
 
 /** The searches that a caller can run, and the limits that only Faultline itself sets. */

@@ -11,7 +11,7 @@ import {
   isEndInSight,
   isFarAhead,
   isHalfDone,
-  isOverdue,
+  hasOutlastedOthers,
   willReachLimit,
 } from './estimates.ts';
 import { canFinish, hasProver, isCutByStates, isInfinite, needsBound } from './prospects.ts';
@@ -122,7 +122,7 @@ function shareOfProver(search: ScheduledSearch): WorkShare | undefined {
   if (isOnTrial(search)) return shares.trial;
   if (search !== variant.first) {
     const isFutile = holds(rowOf(id).until ?? [], variant);
-    if (isFutile || willReachLimit(search) || isOverdue(search)) return undefined;
+    if (isFutile || willReachLimit(search) || hasOutlastedOthers(search)) return undefined;
   }
   if (variant.isFurtherGrid && !hasGridWorkLeft(variant)) return undefined;
   if (!variant.isFurtherGrid && !canFinish(variant))

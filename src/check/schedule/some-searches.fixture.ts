@@ -1,10 +1,10 @@
 import { portableStarts } from './portable-starts.ts';
-import type { SchedulerSettings, Start } from './scheduler-settings.ts';
+import type { SchedulerSettings, StartSearch } from './scheduler-settings.ts';
 import { startPlain } from './start-plain.ts';
 import { searchTable, workLimits, type RowId, type SearchRow } from './table.ts';
 
 /** A plain search that only spends its turns while any other search may prove something. */
-const startPatientPlain: Start = (variant) => {
+const startPatientPlain: StartSearch = (variant) => {
   const plain = startPlain(variant);
   const hasRival = () =>
     variant.running.some((one) => one !== variant.first && one.row.proves !== 'nothing');

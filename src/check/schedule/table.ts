@@ -40,7 +40,7 @@ export const workLimits = {
 } as const;
 
 /** The phases of a check, in their order, each with the moment at which it ends. */
-export const phases = {
+export const checkPhases = {
   look: 'the facts about the model are known, after about a second',
   prove: 'there is a proof or a violation, or no prover can finish',
   bound: 'each search has had its work',
@@ -241,7 +241,7 @@ export const searchTable = {
     proves: 'all states',
     stateCost: 1,
     needs: ['the provers have left out moments'],
-    work: { usually: 'look' },
+    work: { cases: [['it checks a mutant, one budget, or in the lab', 'look']], usually: 'widen' },
   },
   'older grid': {
     phase: 'bound',
@@ -269,7 +269,7 @@ export interface SearchRow<Phrase extends string = string> {
    * A search of `look` starts as soon as its conditions hold. The others wait while a search is on
    * trial, and one of `bound` also waits until those above it have had their work.
    */
-  readonly phase: Exclude<keyof typeof phases, 'shorten'>;
+  readonly phase: Exclude<keyof typeof checkPhases, 'shorten'>;
   /** The name in results. `budgets` is no search of its own: it runs the others within budgets. */
   readonly name: SearchName | 'budgets';
   /** The treatment of time with which the search runs. See `variantsOf`. */
