@@ -28,7 +28,7 @@ export function asking(protocol: Protocol, properties: Protocol['properties']): 
 export function askedOf(
   protocol: Protocol,
   property: Protocol['properties'][string],
-  options: Parameters<typeof checkSync>[1] = {},
+  options: Parameters<typeof checkPlain>[1] = {},
 ): PropertyResult & Pick<CheckResult, 'distinctStates'> {
   const { properties, distinctStates } = checkPlain(asking(protocol, { asked: property }), options);
   return { ...(properties[0] as PropertyResult), distinctStates };
