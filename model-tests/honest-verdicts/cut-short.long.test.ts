@@ -1,3 +1,4 @@
+import { runInNewContext } from 'node:vm';
 import {
   check,
   checkText,
@@ -209,4 +210,40 @@ describe('A check that is stopped between two searches has no pass', () => {
       isCut = ending === 'interrupted';
     }
   });
+});
+
+it('A saved clock never passes, wherever memory runs out', async () => {
+  // The test helpers have replaced this file's `Date` already.
+  const { now } = runInNewContext('Date') as DateConstructor;
+  const counter = createMachine({
+    context: { count: 0, isLate: false },
+    on: {
+      add: {
+        guard: ({ context }) => context.count < 300,
+        actions: assign({ count: ({ context }) => context.count + 1 }),
+      },
+      look: {
+        guard: ({ context }) => context.count === 300 && now() < 0,
+        actions: assign({ isLate: true }),
+      },
+    },
+  });
+  const protocol = defineProtocol({
+    id: 'saved',
+    roles: () => ({ counter: role(counter, { stimuli: ['add', 'look'] }) }),
+    time: { timeouts: 'timed', tick: 1000 },
+    properties: ({ invariant }) => ({
+      early: invariant('it is early', (view) => !view.process('counter').context.isLate),
+    }),
+  });
+  const answers = new Set<string>();
+  for (let calls = 1; !answers.has('FL206') && calls < 1000; calls = Math.ceil(1.3 * calls)) {
+    const options = { search: 'breadth-first', isShortOfMemory: after(calls) } as const;
+    const answer = await check(protocol, options).then(
+      ({ verdict }) => verdict,
+      ({ code }) => String(code),
+    );
+    answers.add(answer);
+  }
+  expect([...answers]).toEqual(['unknown', 'FL206']);
 });

@@ -15,7 +15,7 @@ import { conclude } from './conclude.ts';
 import { explainCheck, type ExplainedCheck, type Shown } from './explain.ts';
 import { skippingHardHistories } from './hard-histories.ts';
 import { heapTest } from './memory.ts';
-import { unknownCoverage } from '../searches/outcome.ts';
+import { isCutShort, unknownCoverage } from '../searches/outcome.ts';
 import { perform, wait, type Waiting } from './maybe-async.ts';
 import type { AsyncCheckOptions } from '../searches/options.ts';
 import type { CheckResult, CheckOutcome, Search } from './result.ts';
@@ -115,9 +115,9 @@ function* decide(
   if (needsRightClock(result) && (variables !== undefined || mayReadClock(outcome))) {
     const again = yield* searchForSavedClock(model, { ...options, isShortOfMemory }, abilities);
     // `again` is a second search, which watches for calls of the computer's real clock. If it was
-    // interrupted, a step that it hasn't reached may still make such a call, so the first search's
+    // cut short, a step that it hasn't reached may still make such a call, so the first search's
     // result can't be trusted.
-    if (again?.ending === 'interrupted')
+    if (again !== undefined && isCutShort(again.ending) && again.ending !== outcome.ending)
       return conclude(again, auditOutcome(again, options), options);
   }
   const revised = abilities.revise?.(result);

@@ -378,10 +378,12 @@ export class Scheduler {
   #stop(search: ScheduledSearch): void {
     const { check } = this;
     const isCounted = mayBeReported(search);
-    const mustStart = isCounted && isLastSourceOfCounts(search);
+    // If a delay fits no tick, only zones can report a result.
+    const isOnlySource = check.oddDelay !== undefined && search.name === 'zones';
+    const mustStart = isOnlySource || (isCounted && isLastSourceOfCounts(search));
     const sliced = mustStart ? this.#start(search) : this.#started.get(search);
     const ending = check.isFinal || search.variant.isOver ? 'stopped' : check.stop;
-    if (sliced === undefined || !(isCounted || search.status.hasVerdicts === true))
+    if (sliced === undefined || !(isCounted || isOnlySource || search.status.hasVerdicts === true))
       this.#release(search, 'abandoned');
     else if (ending === undefined && sliced.giveUp !== undefined)
       this.#conclude(search, sliced.giveUp(), 'abandoned');

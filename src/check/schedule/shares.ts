@@ -95,10 +95,10 @@ export function shareOf(search: ScheduledSearch): WorkShare | undefined {
     if (!holds(row.shortensIf ?? [], variant)) return undefined;
     return variant.timing === 'zones' ? shareOfZones(search) : shares.full;
   }
+  if (search.status.hasFinding === true && variant.timing !== 'endless') return shares.finding;
   if (!isNamed && holds(row.unless ?? [], variant)) return undefined;
   if (isFirst ? isOutOfWork(search) : !isUsefulOn(id, variant)) return undefined;
   if (variant.timing === 'endless') return shareOfClimb(search);
-  if (search.status.hasFinding === true) return shares.finding;
   if (variant.timing === 'zones') return shareOfZones(search);
   if (row.proves === 'nothing') return shareOfWalks(search);
   return row.phase === 'bound' && !variant.isFurtherGrid
