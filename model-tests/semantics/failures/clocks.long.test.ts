@@ -23,6 +23,7 @@ import { expectConforms, expectRunsConform } from '../../../src/testing/index.ts
 import { withDiagrams } from '../../searches/symbolic/comparison.ts';
 import { checkWithoutZones } from '../../support/without-zones.ts';
 import { verdictOrOffer } from '../../support/established.ts';
+import { checkPlain } from '../../support/check-plain.ts';
 
 type Given = { context: MachineContext; event: AnyEventObject };
 type Fields = Partial<Parameters<typeof defineProtocol>[0]>;
@@ -127,7 +128,7 @@ describe('The clock of a process', () => {
           near: invariant('near', (view) => Math.abs(view.process('p').now - view.now) <= ms),
         }),
       });
-    expect(checkSync(within(2000))).toMatchObject({ distinctStates: 9 * 5 });
+    expect(checkPlain(within(2000))).toMatchObject({ distinctStates: 9 * 5 });
     expect(checkSync(within(1000)).properties[0]!.trace!.steps).toEqual([]);
   });
 
@@ -163,10 +164,10 @@ describe('The clock of a process', () => {
         },
         ['go', 'look'],
       );
-    const plain = checkSync(unread(false));
+    const plain = checkPlain(unread(false));
     expect(plain).toMatchObject({ verdict: 'holds', distinctStates: 3 });
     // Only `go` in `a` is computed for each of the nine times.
-    expect(checkSync(unread(true)).localSteps).toBe(plain.localSteps + 8);
+    expect(checkPlain(unread(true)).localSteps).toBe(plain.localSteps + 8);
   });
 });
 
@@ -177,9 +178,8 @@ describe('The horizon', () => {
     ['a timer', alone({ a: { entry: stamp(0), after: { 12_000: 'z' } }, z: {} }, []), 12],
   ])('grows by default until %s has ended, in each search', async (_, protocol, ticks) => {
     const results = [
-      checkSync(protocol),
-      checkSync(protocol, { search: 'auto' }),
-      await check(protocol),
+      checkPlain(protocol),
+      await check(protocol, { search: 'breadth-first' }),
       await withDiagrams(protocol),
       walkSync(protocol),
     ];
