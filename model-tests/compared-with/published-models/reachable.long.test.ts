@@ -1,4 +1,4 @@
-import { type Protocol } from '#faultline';
+import type { Protocol } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { countsOf, verdictsOf } from './counts.ts';
 import { dieHard } from './die-hard.ts';

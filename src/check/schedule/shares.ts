@@ -90,20 +90,28 @@ export function shareOf(search: ScheduledSearch): WorkShare | undefined {
   const isFirst = search === variant.first;
   const isNamed = isFirst && variant.isPrimary && check.hasNamedSearch;
   if (check.oddDelay !== undefined && row.needsNoTick !== true) return undefined;
-  if (check.isFinal || variant.isOver) {
-    if (isNamed && check.error === undefined) return shareOfNamed(search);
-    if (!holds(row.shortensIf ?? [], variant)) return undefined;
-    return variant.timing === 'zones' ? shareOfZones(search) : shares.full;
-  }
+  if (check.isFinal || variant.isOver)
+    return isNamed && check.error === undefined ? shareOfNamed(search) : shareOfShortening(search);
   if (search.status.hasFinding === true && variant.timing !== 'endless') return shares.finding;
   if (!isNamed && holds(row.unless ?? [], variant)) return undefined;
   if (isFirst ? isOutOfWork(search) : !isUsefulOn(id, variant)) return undefined;
+  return shareOfUndecided(search);
+}
+
+function shareOfUndecided(search: ScheduledSearch): WorkShare | undefined {
+  const { variant, row } = search;
   if (variant.timing === 'endless') return shareOfClimb(search);
   if (variant.timing === 'zones') return shareOfZones(search);
   if (row.proves === 'nothing') return shareOfWalks(search);
   return row.phase === 'bound' && !variant.isFurtherGrid
     ? shareOfBounding(search)
     : shareOfProver(search);
+}
+
+function shareOfShortening(search: ScheduledSearch): WorkShare | undefined {
+  const { variant, id } = search;
+  if (!holds(rowOf(id).shortensIf ?? [], variant)) return undefined;
+  return variant.timing === 'zones' ? shareOfZones(search) : shares.full;
 }
 
 /**
