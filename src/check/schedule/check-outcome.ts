@@ -558,7 +558,8 @@ function agingOf(check: CheckState, counted: Variant, found: Judged): { aging?: 
   const counts = { states: mainOf(aged)?.distinctStates ?? 0, exactAgeMs, exactGapMs };
   const { properties, verdict } = found;
   const isProved =
-    properties.length > 0 && properties.every(({ scope }) => scope && isFullScope(scope));
+    (check.knows('all runs covered') && check.unproved.length === 0) ||
+    (properties.length > 0 && properties.every(({ scope }) => scope && isFullScope(scope)));
   if (aged.isDecided || isProved || counted.model.time.horizon === undefined)
     return { aging: { ...counts, verdict } };
   const why = whyNotAged(check, aged);

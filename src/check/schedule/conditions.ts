@@ -60,7 +60,9 @@ const conditions = {
     mayAddProver(check),
   'data keeps growing': (variant) => mayChooseBound(variant) && !growthIn(variant)!.isOfMessages,
   'messages pile up': (variant) =>
-    variant.first!.knows('unbounded messages') || hasUnboundedCopies(variant),
+    variant.first!.knows('unbounded messages') ||
+    growthIn(variant)?.isOfMessages === true ||
+    hasUnboundedCopies(variant),
   'messages that matter pile up': (variant) => isInfinite(variant) && hasUnboundedCopies(variant),
   'no message is obsolete': ({ searches }) =>
     searches.some((search) => search.knows('no obsolete messages')),
