@@ -165,7 +165,7 @@ function shareOfZones(search: ScheduledSearch): WorkShare | undefined {
   const isPromising = status.isPromising === true && (canProve || !check.hasAllStates);
   if (work < (isPromising ? workLimits.promising : usual)) return shares.trial;
   const openCount = variant.open.filter((name) => decides!(check.model.properties[name]!)).length;
-  if (canProve && openCount > 1 && work < 2 * usual && !check.isFinal) return shares.behind;
+  if (canProve && openCount > 1 && work < 2 * usual && !check.isFinal) return shares.full;
   return shares.background;
 }
 
