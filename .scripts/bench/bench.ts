@@ -179,10 +179,7 @@ function runScript(file: string, model: BenchModel): unknown {
  * Measures the built `faultline check`, including start-up and the loading of the spec. Throws
  * unless the spec holds or keeps growing.
  */
-function measureCheck(
-  command: readonly string[],
-  { keepsGrowing = false }: BenchModel,
-): Cost {
+function measureCheck(command: readonly string[], { keepsGrowing = false }: BenchModel): Cost {
   const { status, stdout, output } = runCheckCommand([...command, '--json']);
   // The exit code is 1 for "violated", and 3 for "unknown".
   const hasVerdict = (status === 0 || status === 1 || status === 3) && stdout !== '';

@@ -15,7 +15,10 @@ export const howItWorksPage: GeneratedPage = {
 
 function localStepTable(): string {
   const rows = shownSpecs().map((protocol) => {
-    const { distinctStates, generatedStates, localSteps } = checkSync(protocol, { size: 'small', search: 'breadth-first' });
+    const { distinctStates, generatedStates, localSteps } = checkSync(protocol, {
+      size: 'small',
+      search: 'breadth-first',
+    });
     const cells = [distinctStates, generatedStates, localSteps].map(groupedDigits);
     return `| ${[protocol.id, ...cells].join(' | ')} |`;
   });

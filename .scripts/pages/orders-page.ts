@@ -14,7 +14,10 @@ export const ordersPage: GeneratedPage = {
 function sizeTable(): string {
   const rows = [1, 2, 3, 4].map((resourceManagers) => {
     const parameters = { resourceManagers };
-    const { distinctStates, generatedStates } = checkSync(twoPhaseCommitAbstract, { parameters, search: 'breadth-first' });
+    const { distinctStates, generatedStates } = checkSync(twoPhaseCommitAbstract, {
+      parameters,
+      search: 'breadth-first',
+    });
     return `| ${resourceManagers} | ${groupedDigits(distinctStates)} | ${groupedDigits(generatedStates)} |`;
   });
   return [

@@ -130,7 +130,9 @@ function traceOf(name: string, protocol: Protocol): string {
   const size = [shownSizes[protocol.id] ?? 'tiny', ...Object.keys(protocol.sizes)].find((one) =>
     Object.hasOwn(modelOf(protocol, { size: one }).properties, name),
   );
-  const property = checkSync(protocol, { size, search: 'breadth-first' }).properties.find((one) => one.name === name);
+  const property = checkSync(protocol, { size, search: 'breadth-first' }).properties.find(
+    (one) => one.name === name,
+  );
   if (property?.trace === undefined) throw new Error(`"${name}" has no trace.`);
   return mermaid(mermaidSequence(property.trace, property));
 }

@@ -75,11 +75,8 @@ export interface GrowthSource extends WorkSource {
  * Describes the data whose size has ended a search as a value that keeps growing. Its sources are
  * the stimuli and timers on the path to the newest state, the latest first.
  */
-export function growthOfLargeData({
-  tooLarge,
-  system,
-  search,
-}: SearchRun): ConfirmedGrowth | undefined {
+export function growthOfLargeData(run: SearchRun): ConfirmedGrowth | undefined {
+  const { tooLarge, system, search } = run;
   const { stateSlots } = system;
   // Data can get too large within budgets without growing forever: lower budgets may be fine.
   if (tooLarge === undefined || stateSlots.model.budgets !== undefined) return undefined;
