@@ -42,7 +42,7 @@ function scheduleTable(): string {
     ['search', 'starts if', 'unless', 'its work'],
     rows.map(({ id, needs, unless = [], until = [], trial, work }) => [
       `\`${id}\``,
-      needs.map((need) => [need].flat().join(', or ')).join('; **and** ') || 'always',
+      needs.map((need) => [need].flat().join(' **or** ')).join('; **and** ') || 'always',
       [...unless, ...until.map((one) => `its trial shows that ${one}`)].join('; '),
       [trial && `a trial of ${workText(trial)}`, work && workText(work)].filter(Boolean).join('; '),
     ]),

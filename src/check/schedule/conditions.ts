@@ -41,8 +41,9 @@ const conditions = {
   'nothing notices obsolete messages': ({ model }) => needsAllMessages(model) === undefined,
   'ignored messages are errors': ({ options }) => options.ignored === 'error',
   'you set `statesMax`': ({ options }) => options.statesMax !== undefined,
-  'it checks a mutant, one budget, or in the lab': ({ check: { options, settings, starts } }) =>
-    (options.mutant ?? settings.hasChosenBudgets) !== undefined || starts?.zones === undefined,
+  'the check is of a mutant or of one budget, or runs in the lab': ({
+    check: { options, settings, starts },
+  }) => (options.mutant ?? settings.hasChosenBudgets) !== undefined || starts?.zones === undefined,
   'liveness has budgets': ({ model }) => hasBudgetedLiveness(model),
   'your bounds may cut off runs': ({ check }) => {
     if (check.model.time.horizon !== undefined) return check.doubtfulAtHorizon.length === 0;
@@ -52,7 +53,8 @@ const conditions = {
 
   // Size and growth.
   'the plain search is slow': isSlow,
-  'the model may be infinite': ({ check }) => mayBeInfinite(check),
+  'a prover is slow, a number rises or the code reads the clock': ({ check }) =>
+    mayBeInfinite(check),
   'the states are infinite': isInfinite,
   'a counter keeps rising': ({ check }) =>
     check.fact('likely growth')?.growth.isOfMessages === false &&
@@ -77,7 +79,7 @@ const conditions = {
     return mayAddProver(check) && (isCostly || reached.waitsLong);
   },
   'a delay fits no tick': ({ check }) => check.oddDelay !== undefined,
-  'ticks leave a doubt': ({ check }) => {
+  'a result in ticks may miss runs between ticks or beyond your horizon': ({ check }) => {
     if (check.model.time.horizon !== undefined) return check.doubtfulAtHorizon.length > 0;
     if (check.oddDelay !== undefined) return true;
     const hasResult = check.primary.isOver || (check.isCoveredInBudgets && !hasProver(check.main));
@@ -87,17 +89,18 @@ const conditions = {
     check.hasAllStates &&
     check.model.time.horizon === undefined &&
     !missesMomentsForZones(check.model),
-  'a search in ticks is hopeless': ({ check }) =>
+  'a delay has far too many ticks': ({ check }) =>
     check.reached.waitsLong && !check.knows('no proof by zones'),
   'a search in ticks may finish': ({ check }) =>
     check.primary.timing === 'declared' &&
     !check.primary.isOver &&
     !check.knows('likely growth') &&
     check.settings.prefersZones !== true,
-  'only a run between ticks is left to find': ({ check }) =>
+  'all states in ticks are visited, and zones can prove nothing': ({ check }) =>
     check.hasAllStates && check.knows('no proof by zones'),
-  'zones have decided a similar model': ({ check }) => check.settings.prefersZones === true,
-  'covering all time is slow': ({ check }) => {
+  'zones have decided the model with a lower budget': ({ check }) =>
+    check.settings.prefersZones === true,
+  'aging is slow or has given up': ({ check }) => {
     const aged = check.last('aging');
     if (aged === undefined || !hasProver(aged)) return true;
     return check.options.eventsMax === undefined && aged.work >= workLimits.attempt;
@@ -108,9 +111,9 @@ const conditions = {
     check.options.eventsMax === undefined
       ? check.isDecidedByAging || (check.outlastsHorizon && check.isCoveredAtAllMoments)
       : check.last('aging')?.isViolated === true,
-  'the provers have left out moments': ({ check }) =>
+  'all provers have ended, and none has covered every millisecond': ({ check }) =>
     !check.variants.some(hasProver) && !check.isCoveredInBudgets && !check.isCoveredAtAllMoments,
-  'a step tells half ticks apart': ({ check }) =>
+  'a step has another result half a tick later': ({ check }) =>
     check.variants.some(({ tellsHalfTicks }) => tellsHalfTicks) &&
     check.gridsOf('finer grid')[0]?.isDecided !== true,
 
@@ -121,14 +124,15 @@ const conditions = {
     const waits = isProving && variant.work < workLimits.offer && variant.hasOpen(isCoverable);
     return !waits && variant.hasOpen((property) => !isCoverable(property));
   },
-  'no proof is expected': needsBound,
-  'a bound is the best result to expect': ({ check }) => needsBudgets(check),
-  'the result rests on a bound': ({ check }) =>
+  'something keeps growing, and no prover in ticks can finish': needsBound,
+  'something keeps growing, and nothing proves the model without budgets': ({ check }) =>
+    needsBudgets(check),
+  'only a bound can be offered': ({ check }) =>
     restsOnChosenBound(check) ||
     (!check.variants.some(hasProver) && check.searches.some(({ outcome }) => outcome?.bound)),
   'budgets may be offered': ({ check }) => check.triesBudgets || check.isCoveredInBudgets,
   'budgets above 1 are complete': ({ check }) => widenedBudgets(check) !== undefined,
-  'only runs beyond the budgets take some transition': ({ check }) =>
+  'some transition is only taken beyond the budgets': ({ check }) =>
     widenedBudgets(check)?.reached().isSupersetOf(check.reached.transitions) === false,
   // In a timed model, each tick counts toward a bound on runs, so budgets cover far more.
   'a wide bound is complete': ({ check }) => {

@@ -38,7 +38,9 @@ export const portableStarts = {
   bounded: startBounded,
   walks: startWalks,
   budgets: (variant) =>
-    new BudgetedChecks(variant.check, () => holds('a bound is the best result to expect', variant)),
+    new BudgetedChecks(variant.check, () =>
+      holds('something keeps growing, and nothing proves the model without budgets', variant),
+    ),
   cheapest: startCheapest,
   'finer grid': startPlain,
   'longer grid': startPlain,

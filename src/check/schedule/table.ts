@@ -75,7 +75,7 @@ export const searchTable = {
     on: 'primary',
     proves: 'all states',
     stateCost: 1,
-    needs: ['the code reads the clock', 'covering all time is slow'],
+    needs: ['the code reads the clock', 'aging is slow or has given up'],
     unless: ['all time is covered'],
   },
   climb: {
@@ -83,7 +83,12 @@ export const searchTable = {
     name: 'climb',
     on: 'endless',
     proves: 'nothing',
-    needs: [['the model may be infinite', 'the result rests on a bound']],
+    needs: [
+      [
+        'a prover is slow, a number rises or the code reads the clock',
+        'only a bound can be offered',
+      ],
+    ],
   },
 
   zones: {
@@ -98,8 +103,8 @@ export const searchTable = {
         'the code reads the clock',
         'a counter keeps rising',
         'a delay has many ticks',
-        'ticks leave a doubt',
-        'zones have decided a similar model',
+        'a result in ticks may miss runs between ticks or beyond your horizon',
+        'zones have decided the model with a lower budget',
       ],
     ],
     unless: [
@@ -109,9 +114,9 @@ export const searchTable = {
     ],
     trial: {
       cases: [
-        ['only a run between ticks is left to find', 'brief'],
+        ['all states in ticks are visited, and zones can prove nothing', 'brief'],
         ['a delay fits no tick', 'promising'],
-        ['a search in ticks is hopeless', 'offer'],
+        ['a delay has far too many ticks', 'offer'],
         ['a search in ticks may finish', 'trial'],
       ],
       usually: 'attempt',
@@ -191,7 +196,9 @@ export const searchTable = {
     name: 'walks',
     on: 'primary',
     proves: 'nothing',
-    needs: [['the plain search is slow', 'no proof is expected']],
+    needs: [
+      ['the plain search is slow', 'something keeps growing, and no prover in ticks can finish'],
+    ],
     work: { cases: [['budgets may be offered', 'brief']], usually: 'attempt' },
   },
 
@@ -201,10 +208,10 @@ export const searchTable = {
     on: 'budgets',
     proves: 'within a bound',
     needsNoTick: true,
-    needs: ['a bound is the best result to expect'],
+    needs: ['something keeps growing, and nothing proves the model without budgets'],
     work: {
       cases: [
-        ['only runs beyond the budgets take some transition', 'beyond'],
+        ['some transition is only taken beyond the budgets', 'beyond'],
         ['budgets above 1 are complete', 'widen'],
       ],
       usually: 'offer',
@@ -216,7 +223,7 @@ export const searchTable = {
     on: 'main',
     proves: 'within a bound',
     dropsObsolete: true,
-    needs: ['no proof is expected'],
+    needs: ['something keeps growing, and no prover in ticks can finish'],
     work: { cases: [['a wide bound is complete', 'brief']], usually: 'beyond' },
   },
   'finer grid': {
@@ -225,11 +232,11 @@ export const searchTable = {
     on: 'finer grid',
     proves: 'all states',
     stateCost: 1,
-    needs: ['the provers have left out moments'],
+    needs: ['all provers have ended, and none has covered every millisecond'],
     work: {
       cases: [
-        ['a step tells half ticks apart', 'promising'],
-        ['it checks a mutant, one budget, or in the lab', 'brief'],
+        ['a step has another result half a tick later', 'promising'],
+        ['the check is of a mutant or of one budget, or runs in the lab', 'brief'],
       ],
       usually: 'widen',
     },
@@ -240,8 +247,11 @@ export const searchTable = {
     on: 'longer grid',
     proves: 'all states',
     stateCost: 1,
-    needs: ['the provers have left out moments'],
-    work: { cases: [['it checks a mutant, one budget, or in the lab', 'look']], usually: 'widen' },
+    needs: ['all provers have ended, and none has covered every millisecond'],
+    work: {
+      cases: [['the check is of a mutant or of one budget, or runs in the lab', 'look']],
+      usually: 'widen',
+    },
   },
   'older grid': {
     phase: 'bound',
@@ -249,8 +259,11 @@ export const searchTable = {
     on: 'older grid',
     proves: 'all states',
     stateCost: 1,
-    needs: ['the provers have left out moments'],
-    work: { cases: [['it checks a mutant, one budget, or in the lab', 'brief']], usually: 'widen' },
+    needs: ['all provers have ended, and none has covered every millisecond'],
+    work: {
+      cases: [['the check is of a mutant or of one budget, or runs in the lab', 'brief']],
+      usually: 'widen',
+    },
   },
 } as const satisfies Record<string, SearchRow>;
 
