@@ -112,7 +112,7 @@ export function roleUnder({ crash }: Faults, time: Time, name: string, roles: Ro
   const crashing = crashingRoles(crash, roles);
   const mayCrash = crashing.includes(name);
   const isCurrent = !hasEarlierRules(role);
-  const isLatest = isCurrent && role.rules === undefined;
+  const isLatest = isCurrent && [undefined, 'beforeUncertainSessions'].includes(role.rules);
   const closes = mayRestart && noticesRestarts(server);
   const changes = [
     isCurrent && server.withLag,
@@ -154,7 +154,8 @@ export function hasEarlierRules(
   role: Pick<ProcessDeclaration, 'rules' | 'revivesSessions'>,
 ): boolean {
   const { rules, revivesSessions } = role;
-  return ![undefined, 'beforeOutages', 'beforeLag'].includes(rules) || revivesSessions === true;
+  const recent = [undefined, 'beforeUncertainSessions', 'beforeOutages', 'beforeLag'];
+  return !recent.includes(rules) || revivesSessions === true;
 }
 
 function idsOf(name: string, { count }: Role): readonly ProcessId[] {

@@ -101,12 +101,20 @@ function addingRequests(connection: ConnectionTraits): NonNullable<ProcessPolicy
     const { to, type } = event as Envelope;
     if (to === undefined || watchEvents.includes(type) || expiryEvents.includes(type)) return event;
     const isAsker = (cause as Partial<Resend>).from === to && !('fromEarlierLife' in cause);
-    const waiting = isAsker ? [cause] : resends?.(context as never);
-    const asked = (waiting as readonly Resend[] | undefined)?.findLast(({ from }) => from === to);
+    // With a pool, a client can have several requests waiting, which only their numbers tell apart.
+    const isAnswered = (one: object) => callOf(one) === callOf(event);
+    const waiting = isAsker && isAnswered(cause) ? [] : (resends?.(context as never) ?? []);
+    const own = waiting.filter(({ from }) => from === to);
+    const answered = own.findLast((one) => one.type !== restoreWatches && isAnswered(one));
+    const asked = answered ?? (isAsker ? (cause as Resend) : own.at(-1));
     if (asked === undefined || asked.type === restoreWatches) return event;
     const { from: _from, ...request } = asked;
     return { ...event, [requestField]: request };
   };
+}
+
+function callOf(message: object): unknown {
+  return (message as { readonly call?: unknown }).call;
 }
 
 /**

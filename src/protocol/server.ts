@@ -65,6 +65,11 @@ export interface ServerTraits {
   readonly withDeadClients?: ((role: Role) => Partial<Role>) | undefined;
   /** The type of a stimulus that is only possible while the process in its `client` is down. */
   readonly deadClientStimulus?: string;
+  /**
+   * Given the server's context, the clients whose connection has broken, so that their requests
+   * will never get a reply. Their accurate timers then suspect the server, as after a lost message.
+   */
+  readonly unansweredIn?: (context: never) => readonly ProcessId[];
   /** The hidden timers that end a failure, such as a failover. They fire under any fairness. */
   readonly recoveryTimers?: readonly string[];
   /**
@@ -142,6 +147,8 @@ export interface ServerTraits {
 /**
  * An earlier version of the ready-made servers. From the newest, these are the versions before:
  *
+ * - a session could belong to either life of a client, heartbeats could be lost, and accurate
+ *   timers noticed a failover
  * - a failover took time, a dead client's pop could end, and clients heard of lost connections
  * - replicas and watches could lag, calls could overtake each other, and ties came in any order
  * - requests could run late, and heartbeats had an interval
@@ -151,6 +158,7 @@ export interface ServerTraits {
  * - the option `ordered`
  */
 export type ServerVersion =
+  | 'beforeUncertainSessions'
   | 'beforeOutages'
   | 'beforeLag'
   | 'beforeLateRequests'
@@ -264,6 +272,14 @@ export function deadClientOf(
   stimulus: EventObject & { readonly client?: unknown },
 ): ProcessId | undefined {
   return stimulus.type === server?.deadClientStimulus ? (stimulus.client as ProcessId) : undefined;
+}
+
+/** The clients whose replies are lost in this context of a process: see `ServerTraits`. */
+export function unansweredClientsOf(
+  { server, rules }: { readonly server?: ServerTraits; readonly rules?: Role['rules'] },
+  context: unknown,
+): readonly ProcessId[] {
+  return rules === undefined ? (server?.unansweredIn?.(context as never) ?? []) : [];
 }
 
 /** The servers at which a restart of this process closes a connection. */

@@ -430,8 +430,8 @@ describe('The role of Redis', () => {
   it('takes a request of a blocked client only on another connection', () => {
     const client = sending(command('BLPOP', 'jobs', 0), command('RPUSH', 'jobs', 1));
     const isServed = (view: View) => heardIn(view).length === 2;
-    expect(() => canReach({ server: redis(), client }, isServed)).toThrow('ordered: false');
-    expect(canReach({ server: redis({ ordered: false }), client }, isServed)).toBe(true);
+    expect(() => canReach({ server: redis(), client }, isServed)).toThrow("ordered: 'pool'");
+    expect(canReach({ server: redis({ ordered: 'pool' }), client }, isServed)).toBe(true);
   });
 
   it('runs a script atomically', () => {

@@ -9,6 +9,7 @@ import {
   role,
   send,
   traceToJson,
+  type Faults,
   type Protocol,
   type Time,
 } from 'faultline';
@@ -450,6 +451,199 @@ describe('A lock server of the user', () => {
   );
 });
 
+/** Version 8 of the rules has hidden the bug, and its counterexample has this many steps. */
+async function expectHiddenBug(protocol: Protocol, stepCount: number) {
+  expect(checkSync(withServerVersion(protocol, 'beforeUncertainSessions')).verdict).toBe('holds');
+  expect(await verdictOn(protocol)).toBe('violated');
+  const [found] = checkSync(protocol, { search: 'breadth-first' }).properties;
+  const file = traceToJson(found!.trace!, { spec: protocol.id, property: found! });
+  expect.soft(replayTrace(protocol, file).steps).toHaveLength(stepCount);
+}
+
+describe.each(['accurate', 'timed'] as const)('With %s timeouts, a session', (timeouts) => {
+  const time = timeouts === 'timed' ? timed : { timeouts };
+  const isTimed = timeouts === 'timed';
+  type Step = { context: { holder: unknown; waiter: unknown }; event: EventData };
+
+  /** A server that tells the client when its session expires. */
+  function serving(states: object): Role {
+    const chart = createMachine(
+      {
+        context: { holder: null, waiter: null },
+        initial: Object.keys(states)[0],
+        states: { ...states, expired: { entry: send('client', { type: 'expired' }) } },
+      } as object,
+      { delays: { session: 3000 } },
+    );
+    return role(chart, { failures: ['session'], awaits: { session: () => ['client'] } });
+  }
+
+  /** A client that takes the lock of its second life for safe. */
+  const trusting = (server: Role, first: string[], second: string[]) => {
+    const requests = (types: string[]) => types.map((type) => ({ type }));
+    const client = twoLives(requests(first), requests(second), ({ type }) => type === 'expired');
+    return withClient(server, client, restartOf('client'), time);
+  };
+  const note = (key: string) => assign({ [key]: ({ event }: Step) => event.from });
+  const held = { after: { session: 'expired' } };
+  const busy = { on: { acquire: { target: 'queued', actions: note('waiter') } } };
+
+  it('of a waiter can expire, although the next life has spoken before the grant', async () => {
+    const queued = { on: { hello: 'releasing' } };
+    const server = serving({ busy, queued, releasing: { after: { 1000: 'held' } }, held });
+    const protocol = trusting(server, ['acquire'], ['hello']);
+    await expectHiddenBug(protocol, isTimed ? 11 : 7);
+    if (!isTimed) return;
+    expect(verdictOfZones(protocol)).toBe('violated');
+    await expect(amongPrograms(protocol)).rejects.toThrow('(right)');
+  });
+
+  it('of a waiter can expire if a message of the next life triggers the grant', () => {
+    const queued = { on: { poll: { target: 'held', actions: note('holder') } } };
+    const protocol = trusting(serving({ busy, queued, held }), ['acquire'], ['poll']);
+    return expectHiddenBug(protocol, isTimed ? 9 : 6);
+  });
+
+  it('lasts if the request of the next life has brought the name of the client', async () => {
+    const free = { on: { acquire: { target: 'held', actions: note('holder') } } };
+    const renewing = { ...held, on: { write: { target: 'held', reenter: true } } };
+    const protocol = trusting(serving({ free, held: renewing }), [], ['acquire', 'write']);
+    expect(await verdictOn(protocol)).toBe('holds');
+    if (isTimed) expect(verdictOfZones(protocol)).toBe('holds');
+  });
+
+  it('need not expire if the next life has asked for it again', async () => {
+    const again = { ...held, on: { again: { target: 'held', reenter: true } } };
+    const { rolesFor } = trusting(serving({ held: again }), [], ['again']);
+    const protocol: Protocol = defineProtocol({
+      id: 'again',
+      roles: rolesFor,
+      faults: restartOf('client'),
+      time,
+      properties: ({ leadsTo }) => ({
+        freed: leadsTo('the lock is freed', {
+          whenever: (view) => view.process('client').matches('second'),
+          eventually: (view) => view.process('server').matches('expired'),
+        }),
+      }),
+    });
+    expect(checkSync(withServerVersion(protocol, 'beforeUncertainSessions')).verdict).toBe('holds');
+    expect(await verdictOn(protocol)).toBe('violated');
+  });
+});
+
+describe('A lost heartbeat', () => {
+  const losing = (server: Role, max: number): Protocol => {
+    const client = { initial: 'up', states: { up: { on: { '*': 'wrong' } }, wrong: {} } };
+    return defineProtocol({
+      id: 'losing',
+      roles: () => ({ server, client: role(createMachine(client)) }),
+      network: { loss: { max } },
+      time: timed,
+      properties: ({ invariant }) => ({
+        right: invariant('its session lasts', (view) => !view.process('client').matches('wrong')),
+      }),
+    });
+  };
+
+  it('ends a lease of etcd only together with a second one', async () => {
+    const server = etcd({ sessions: ['client'], ttl: 6000 });
+    expect(await verdictOn(losing(server, 1))).toBe('holds');
+    await expectHiddenBug(losing(server, 2), 8);
+    expect(verdictOfZones(losing(server, 2))).toBe('violated');
+  });
+
+  it("ends a session of the user's server whose client renews rarely", () => {
+    const chart = createMachine(
+      { after: { session: { actions: send('client', { type: 'expired' }) } } },
+      { delays: { session: 4000 } },
+    );
+    const awaits = { session: () => ['client'] };
+    const server = role(chart, { failures: ['session'], awaits, heartbeatMs: 2000 });
+    return expectHiddenBug(losing(server, 1), 6);
+  });
+});
+
+describe('An accurate timer notices that a failover has lost a reply', () => {
+  function timingOut(args: (string | number)[], resends: boolean): Protocol {
+    const asking = { entry: send('server', command(...args)), after: { patience: 'wrong' } };
+    const client = createMachine(
+      {
+        initial: 'asking',
+        states: { asking: { ...asking, on: { reply: 'done' } }, done: {}, wrong: {} },
+      },
+      { delays: { patience: 1000 } },
+    );
+    const protocol = withClient(redis(), {}, {}, { timeouts: 'accurate' });
+    const rolesFor = () => ({
+      server: redis({ failovers: 1, resends }),
+      client: role(client, { awaits: { patience: () => ['server'] } }),
+    });
+    return { ...protocol, rolesFor };
+  }
+
+  it.each([
+    ['a write', ['INCR', 'n']],
+    ['a blocked pop', ['BLPOP', 'jobs', 1]],
+  ])('to %s, unless the library resends', async (_, args) => {
+    await expectHiddenBug(timingOut(args, false), 3);
+    expect(await verdictOn(timingOut(args, true))).toBe('holds');
+  });
+});
+
+describe('A pool of connections to Redis', () => {
+  const pool = redis({ ordered: 'pool', persistent: true });
+  const unconnected = redis({ ordered: false, persistent: true });
+  const verdictsOn = async (client: object, faults: Faults) => [
+    await verdictOn(withClient(pool, client, faults)),
+    await verdictOn(withClient(unconnected, client, faults)),
+  ];
+  const sending = (requests: object[], isWrong: (event: EventData) => boolean) => {
+    const { states, ...chart } = twoLives([], requests, isWrong);
+    return { ...chart, initial: 'second', states };
+  };
+  const pop = (call: number) => ({ ...command('BLPOP', 'jobs', 0), call });
+
+  it('lets a request overtake another', async () => {
+    const client = sending([command('INCR', 'n'), command('GET', 'n')], (one) => !one.value);
+    expect(await verdictsOn(client, {})).toEqual(['violated', 'violated']);
+    expect(await verdictOn(withClient(redis(), client, {}))).toBe('holds');
+  });
+
+  it('can run a request twice after a crash', async () => {
+    const client = sending([command('INCR', 'n')], ({ value }) => value === 2);
+    expect(await verdictsOn(client, restartOf('server'))).toEqual(['violated', 'holds']);
+  });
+
+  it('resends the pop whose reply is lost, and so can skip a job', async () => {
+    const push = { ...command('RPUSH', 'jobs', 'a', 'b'), call: 2 };
+    const client = sending([pop(1), push], ({ value }) => String(value) === 'jobs,b');
+    expect(await verdictsOn(client, restartOf('server'))).toEqual(['violated', 'holds']);
+  });
+
+  it('ends all blocked pops of a restarted client', async () => {
+    const push = { ...command('RPUSH', 'jobs', 'a', 'b'), call: 3 };
+    const client = twoLives([pop(1), pop(2)], [push], ({ call }) => call !== 3);
+    expect(await verdictsOn(client, restartOf('client'))).toEqual(['holds', 'violated']);
+  });
+
+  it('resends a blocked pop if a failover breaks the connection of another request', async () => {
+    const server = redis({ ordered: 'pool', failovers: 1, splitBrain: false });
+    const entry = [pop(1), command('GET', 'n')].map((one) => send('server', one));
+    const protocol: Protocol = defineProtocol({
+      id: 'waiting',
+      roles: () => ({ server, client: role(createMachine({ entry })) }),
+      properties: ({ invariant }) => ({
+        waits: invariant('the pop is not forgotten', (view) => {
+          const { blocked = [], unanswered = [] } = view.process('server').context as never;
+          return [view.messages, blocked, unanswered].flat().length > 0;
+        }),
+      }),
+    });
+    expect(await verdictOn(protocol)).toBe('holds');
+  });
+});
+
 describe('The stamp of the rules', () => {
   const twice = twoRequests(
     { type: 'update', row: 'a', add: { n: 1 }, returning: true },
@@ -467,8 +661,8 @@ describe('The stamp of the rules', () => {
         earlierServerNotes(replayTrace(protocol, { ...file, serverRules }).model),
       ).toHaveLength(1);
     expect(() => replayTrace(protocol, { ...file, serverRules: 6 })).toThrow('FL503');
-    expect(() => replayTrace(protocol, { ...file, serverRules: 9 })).toThrow(
-      'only knows versions 1 to 8',
+    expect(() => replayTrace(protocol, { ...file, serverRules: 10 })).toThrow(
+      'only knows versions 1 to 9',
     );
   });
 
@@ -489,6 +683,6 @@ describe('The stamp of the rules', () => {
       restartOf('server'),
     );
     const [found] = checkSync(resending).properties;
-    expect(traceToJson(found!.trace!, { spec: 'a', property: found! }).serverRules).toBe(8);
+    expect(traceToJson(found!.trace!, { spec: 'a', property: found! }).serverRules).toBe(9);
   });
 });

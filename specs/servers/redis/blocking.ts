@@ -1,7 +1,7 @@
 import { alterChart, FaultlineError, type ProcessId } from '#faultline';
 import type { Role } from '#faultline/internal';
 import type { Keyspace, RedisArgs } from './commands.ts';
-import { redisAction, withMoreFailures, type RedisContext } from './datasets.ts';
+import { redisAction, withMoreFailures, type RedisContext, type RedisStep } from './datasets.ts';
 
 /** A `BLPOP` or `BRPOP` that waits for a value. */
 export interface BlockedPop {
@@ -22,7 +22,7 @@ export function requireUnblocked(blocked: readonly BlockedPop[], client: Process
   throw new FaultlineError(
     'FL203',
     `${pop.from} sends Redis a request while its "${pop.args.join(' ')}" is blocked, which is not supported on one connection.`,
-    'wait for the reply first. If the client uses another connection, give redis() the option ordered: false.',
+    "wait for the reply first. If the client uses another connection, give redis() the option ordered: 'pool'.",
   );
 }
 
@@ -86,8 +86,15 @@ function hangUpsIn({ blocked = [] }: Partial<RedisContext>): readonly RedisHangU
   return [...clients].map((client) => ({ type: 'hangUp', client }));
 }
 
-const hangUp = redisAction<RedisHangUp>(({ context: { blocked = [] }, event, enqueue }) => {
-  const ended = blocked.filter(({ from }) => from === event.client);
+const hangUp = redisAction<RedisHangUp>((step) => endPops(step, step.event.client));
+
+/** Ends the blocked pops of a client, without replies. */
+export function endPops(
+  { context: { blocked = [] }, enqueue }: RedisStep,
+  client: ProcessId,
+): void {
+  const ended = blocked.filter(({ from }) => from === client);
+  if (ended.length === 0) return;
   for (const { timer } of ended) if (timer !== undefined) enqueue.cancel(timer);
   enqueue.assign({ blocked: blocked.filter((pop) => !ended.includes(pop)) });
-});
+}

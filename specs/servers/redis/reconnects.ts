@@ -48,6 +48,11 @@ export function isDisconnected(
   return unanswered.some(({ from, timer }) => from === client && timer === undefined);
 }
 
+/** The clients that get no replies. */
+export function disconnectedIn({ unanswered = [] }: RedisContext): readonly ProcessId[] {
+  return unanswered.filter(({ timer }) => timer === undefined).map(({ from }) => from);
+}
+
 /** Whether a client's library still has to resend some requests. */
 export function hasUnanswered({ unanswered = [] }: RedisContext, client: ProcessId): boolean {
   return unanswered.some(({ from }) => from === client);
@@ -93,12 +98,16 @@ export function withReconnects(chart: AnyStateMachine): AnyStateMachine {
 const disconnect = redisAction<RedisDisconnect>((step) => {
   const { client } = step.event;
   if (client === undefined) return step.enqueue.assign({ nextFailure: 'disconnect' });
-  const { blocked = [], unanswered = [] } = step.context;
-  const requests = blocked
+  const { unanswered = [] } = step.context;
+  setUnanswered(step, [...unanswered, { from: client, requests: popsOf(step.context, client) }]);
+});
+
+/** The blocked pops of a client, as requests. */
+function popsOf({ blocked = [] }: RedisContext, client: ProcessId) {
+  return blocked
     .filter(({ from }) => from === client)
     .map(({ timer: _timer, ...pop }) => ({ type: 'command', ...pop }) as const);
-  setUnanswered(step, [...unanswered, { from: client, requests }]);
-});
+}
 
 /**
  * Lets the current primary execute some requests, unless their client waits to reconnect. A broken
@@ -121,7 +130,8 @@ export function sendToPrimary(
     setUnanswered(step, unanswered.with(unanswered.indexOf(broken), longer));
   } else if (nextFailure === 'disconnect') {
     step.enqueue.assign({ nextFailure: undefined });
-    setUnanswered(step, [...unanswered, { from, requests }]);
+    const waiting = [...popsOf(step.context, from), ...requests];
+    setUnanswered(step, [...unanswered, { from, requests: waiting }]);
   }
   if (broken?.timer !== undefined) return;
   for (const request of requests) step.enqueue.raise({ ...request, isRouted: true });

@@ -3,7 +3,7 @@ import { asServer, requireShape, shape } from '#faultline/internal';
 import type { Received, Sent } from '#faultline';
 import type { LateClosing, Role, ServerChart } from '#faultline/internal';
 import type { AnyStateMachine, EmittedFrom, EventObject } from 'xstate';
-import { hangingUpRole } from './blocking.ts';
+import { endPops, hangingUpRole } from './blocking.ts';
 import { dataCommand, redisWords, singleCommand } from './commands.ts';
 import type { RedisArgs, RedisValue } from './commands.ts';
 import { changeDatasets, datasetOf, expiriesIn, redisAction } from './datasets.ts';
@@ -12,7 +12,12 @@ import { failoverStimuli, withAgingLock, withFailovers, withPlainFailovers } fro
 import type { RedisCatchUp, RedisFailover } from './failover.ts';
 import { forgetAtOldPrimary, type RedisUseOldPrimary } from './old-primary.ts';
 import { outageRole } from './outages.ts';
-import { forgetUnanswered, isDisconnected, type RedisDisconnect } from './reconnects.ts';
+import {
+  disconnectedIn,
+  forgetUnanswered,
+  isDisconnected,
+  type RedisDisconnect,
+} from './reconnects.ts';
 import {
   redisChangeTexts,
   redisCopySentences,
@@ -115,10 +120,11 @@ export interface RedisOptions<Count extends number | undefined> {
   /** The scripts that clients can run with `eval`, by name. */
   readonly scripts?: Readonly<Record<string, RedisScript>>;
   /**
-   * Whether each client's connection keeps its order; true by default. If false, messages travel
-   * over the protocol's network.
+   * Whether each client has one connection, which keeps its order; true by default. With `'pool'`,
+   * its concurrent requests can overtake each other. False assumes that no connection breaks in a
+   * crash, and messages travel over the protocol's network.
    */
-  readonly ordered?: boolean;
+  readonly ordered?: boolean | 'pool';
   /**
    * Whether a client's library sends a request again if a crash or a failover has lost its reply;
    * true by default, as in ioredis.
@@ -137,7 +143,7 @@ const options = record({
   scripts: optional(
     shape.dictionary(shape.where('a function', (one) => typeof one === 'function')),
   ),
-  ordered: optional(shape.flag),
+  ordered: optional(shape.oneOf(true, false, 'pool')),
   resends: optional(shape.flag),
 });
 
@@ -175,7 +181,8 @@ export function redis<const Count extends number | undefined = undefined>(
     }),
   });
   return asServer(declared, {
-    isOrdered: ordered,
+    isOrdered: ordered !== false,
+    ...(ordered === 'pool' && { overtakes: () => true }),
     earlier: {
       ...(!ordered && { beforeCrashes: { durable } }),
       ...(given.ordered === undefined && { beforeConnections: {} }),
@@ -184,6 +191,7 @@ export function redis<const Count extends number | undefined = undefined>(
       recoveryTimers: ['promotion', 'reconnect *'],
       chartBeforeLag: withPlainFailovers,
       withOutages: outageRole,
+      ...(!resends && { unansweredIn: disconnectedIn }),
     }),
     withDeadClients: hangingUpRole,
     withRestarts: (own) => ({
@@ -344,14 +352,11 @@ type Closing = Received<EventObject> & LateClosing;
 /** A watch and a blocked pop end with their connection. */
 const forgetClient = redisAction<Closing>(({ context, event, enqueue }) => {
   const { from, lateConnections } = event;
-  const { watches = {}, blocked = [] } = context;
+  const { watches = {} } = context;
   const { [from]: watched, ...others } = watches;
   if (watched !== undefined) enqueue.assign({ watches: others });
   if (lateConnections) enqueue.assign(afterLateClosing(context, from, lateConnections));
-  const pop = blocked.find((one) => one.from === from);
-  if (pop === undefined) return;
-  enqueue.assign({ blocked: blocked.filter((other) => other !== pop) });
-  if (pop.timer !== undefined) enqueue.cancel(pop.timer);
+  endPops({ context, enqueue }, from);
 });
 
 /**

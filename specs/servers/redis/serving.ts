@@ -32,7 +32,10 @@ type KeyExpired = RedisExpiry & { readonly type: 'keyExpired' };
  * The action that executes a request, an expiry or the end of a failover, and then serves the
  * blocked clients.
  */
-export function serveAction(scripts: Readonly<Record<string, RedisScript>>, isOrdered: boolean) {
+export function serveAction(
+  scripts: Readonly<Record<string, RedisScript>>,
+  ordered: boolean | 'pool',
+) {
   return redisAction<DataRequest | KeyExpired | RedisFailover>(({ context, event, enqueue }) => {
     const keys = new Keyspace(context.data ?? {}, (key) => freeExpiryTimer(context, key));
     let { watches = {}, blocked = [] } = context;
@@ -42,10 +45,10 @@ export function serveAction(scripts: Readonly<Record<string, RedisScript>>, isOr
     if (event.type === 'keyExpired') {
       keys.deleteByTimer(event.timer);
       expired = copiesAfterExpiry(context, event.timer);
-    } else if (isOrdered && isLateRequest(event)) {
+    } else if (ordered !== false && isLateRequest(event)) {
       lateWatches = runLate(event, keys, scripts, lateWatches);
     } else if (event.type !== 'failover') {
-      if (isOrdered) requireUnblocked(blocked, event.from);
+      if (ordered === true) requireUnblocked(blocked, event.from);
       const value = resultOf(event, keys, watches, scripts);
       if (value === null && isBlockingPop(event)) {
         block({ enqueue }, blockedPop(event, blocked), blocked);

@@ -5,12 +5,11 @@ import type { Timer } from '../statechart/local-state.ts';
 import type { LocalStep } from '../statechart/local-step.ts';
 import type { EventData } from '../system/action.ts';
 import { awaitingName } from '../system/declared-names.ts';
-import { isFailureTimer, type SessionTimer } from '../system/failures.ts';
+import { isFailureTimer, isOrphan, type SessionTimer } from '../system/failures.ts';
 import {
   abandonedBy,
   earlierSenderOf,
   hasSessions,
-  includesSession,
   orphansAfter,
   sessionsIn,
   serversBehindRelays,
@@ -30,8 +29,7 @@ export function failingTimers(state: ReferenceState, process: ReferenceProcess):
     .filter((timer) => {
       const awaited = awaitedFor(process, timer);
       const isAlive = (client: string) =>
-        isHeard(state, process, client) &&
-        !includesSession(process.orphans, { id: timer.id, client });
+        isHeard(state, process, client) && !isOrphan(process.orphans, { id: timer.id, client });
       return awaited.length === 0 || awaited.some(isAlive);
     })
     .map(({ id }) => id);
@@ -99,8 +97,8 @@ function sessionsOf(
 }
 
 /** All sessions of a process, and those whose client has restarted. */
-export function sessionsAt({ declaration, state, orphans }: ReferenceProcess): Sessions {
-  return { all: sessionsIn(declaration, state), orphans };
+export function sessionsAt({ declaration, state, orphans, wake }: ReferenceProcess): Sessions {
+  return { all: sessionsIn(declaration, state), orphans, state: wake ? undefined : state };
 }
 
 /**

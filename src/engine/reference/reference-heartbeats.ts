@@ -7,6 +7,7 @@ import { vocabularyOf } from '../statechart/chart.ts';
 import type { Timer } from '../statechart/local-state.ts';
 import type { Action } from '../system/action.ts';
 import { awaitingName } from '../system/declared-names.ts';
+import { isUncertainTimer } from '../system/failures.ts';
 import type { TimerChanges } from '../system/time/clock.ts';
 import {
   heartbeatsOf,
@@ -174,6 +175,7 @@ function withLimits(
       limit: old,
       cause,
       isSilent: process.paused || !failing.includes(id),
+      isUncertain: isUncertainTimer(process.orphans, id),
       outlasts: (count) => isBeyond(ticks[id]!, count),
       isLimitBeyond: (count) => isBeyond(old!, count),
     });

@@ -5,7 +5,7 @@
 import type { Model } from '../../protocol/model.ts';
 import { emptyDisk, nonceType, restartInput } from '../../protocol/role.ts';
 import { canonical, isSameData } from '../../protocol/plain-data.ts';
-import { deadClientOf, networkBetween } from '../../protocol/server.ts';
+import { deadClientOf, networkBetween, unansweredClientsOf } from '../../protocol/server.ts';
 import type { LocalState } from '../statechart/local-state.ts';
 import { publicStart, publicStep, stepReading } from './public-step.ts';
 import type { LocalStep } from '../statechart/local-step.ts';
@@ -36,7 +36,7 @@ import {
   type ReferenceProcess,
   type ReferenceState,
 } from './reference-state.ts';
-import { firesNext, mayTimeOut, timersAfter } from './reference-timers.ts';
+import { firesNext, mayTimeOut, suspecting, timersAfter } from './reference-timers.ts';
 import type { TimerNames } from './reference-records.ts';
 import { isSpared, spendBudget, withWorkSpent } from './reference-budgets.ts';
 import {
@@ -103,15 +103,17 @@ export function emitAll(model: Model, { state, process, step, message }: Emitted
   const renewing = withRenewal(model, process.declaration, step, message);
   const { ticks, order } = timersAfter(model, process, renewing);
   const suspects = Object.fromEntries(
-    timers.map(({ id }, at) => [id, process.suspects[step.timersBefore[at] ?? ''] ?? []]),
+    timers.map((timer, at) => [timer.id, process.suspects[step.timersBefore[at] ?? ''] ?? []]),
   );
   const orphans = orphansAfterStep(process, step, message);
   const about = { ticks, order, suspects, orphans, ...stillOverdue(process, ticks) };
   const stepped = { ...process, state: step.next, wake: undefined, paused: false, ...about };
   const next = withLimitsAfterStep(model, state, stepped, renewing);
   const moved = { ...state, processes: replaced(state.processes, process, next) };
-  const passed = [moved];
-  for (const { event } of step.emissions) pass(model, passed, process.declaration.id, event);
+  const { id } = process.declaration;
+  const unanswered = unansweredClientsOf(process.declaration, step.next.snapshot.context);
+  const passed = [unanswered.reduce((before, one) => suspecting(model, before, one, id), moved)];
+  for (const { event } of step.emissions) pass(model, passed, id, event);
   return afterStep(passed);
 }
 

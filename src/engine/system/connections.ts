@@ -9,6 +9,7 @@ import {
   connectionClosed,
   noticesRestarts,
   serversOf,
+  unansweredClientsOf,
 } from '../../protocol/server.ts';
 import type { LocalStep } from '../statechart/local-step.ts';
 import type { ProcessSteps } from './process-steps.ts';
@@ -151,6 +152,25 @@ export function withLostReplies(
       { ...move, effects: [onlyIf(true), ...suspicion, ...move.effects] },
     ]);
   }, moves);
+}
+
+/**
+ * Adds the effects that let the accurate timers of clients suspect a server, if its step leaves
+ * their requests without a reply for good.
+ */
+export function withUnansweredClients(
+  stateSlots: StateSlots,
+  server: number,
+  { next }: LocalStep,
+  move: Move,
+): Move {
+  const { processes } = stateSlots.model;
+  if (processes[server]!.server?.unansweredIn === undefined) return move;
+  const clients = unansweredClientsOf(processes[server]!, next.snapshot.context);
+  const suspicions = processes.flatMap(({ id }, client) =>
+    clients.includes(id) ? stateSlots.suspectAt(client, [server]) : [],
+  );
+  return { ...move, effects: [...move.effects, ...suspicions] };
 }
 
 /** Whether a message in a channel is `connectionClosed`. */

@@ -36,6 +36,8 @@ export interface SessionTimer {
    * directly or through other processes.
    */
   readonly relay?: ProcessId;
+  /** Only for an orphan: whether the session may instead belong to the client's current life. */
+  readonly isUncertain?: true;
 }
 
 /** The value of {@link Silence} while all heartbeats arrive. */
@@ -75,10 +77,18 @@ export function areSilent(
   awaited: readonly ProcessId[],
 ): boolean {
   const isSilent = (client: ProcessId) =>
-    stopped.includes(client) ||
-    cutOff.includes(client) ||
-    orphans.some((one) => one.id === timer && one.client === client);
+    stopped.includes(client) || cutOff.includes(client) || isOrphan(orphans, { id: timer, client });
   return awaited.length > 0 && awaited.every(isSilent);
+}
+
+/** Whether a session is certain to belong to an earlier life of its client. */
+export function isOrphan(orphans: readonly SessionTimer[], { id, client }: SessionTimer): boolean {
+  return orphans.some((one) => one.id === id && one.client === client && !one.isUncertain);
+}
+
+/** Whether the timer with this ID may or may not get the heartbeats of a restarted client. */
+export function isUncertainTimer(orphans: readonly SessionTimer[], timer: string): boolean {
+  return orphans.some((one) => one.id === timer && one.isUncertain);
 }
 
 /**

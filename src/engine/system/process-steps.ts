@@ -21,7 +21,7 @@ import type { Trigger } from '../statechart/trigger.ts';
 import { suspicionsAtSend } from './accurate-timeouts.ts';
 import type { ActionTable } from './action-table.ts';
 import { cutText, labelOf } from './action.ts';
-import { withLostReplies } from './connections.ts';
+import { withLostReplies, withUnansweredClients } from './connections.ts';
 import type { ProcessState } from './process-states.ts';
 import type { NumberedStep, ProcessTable } from './process-table.ts';
 import { commitsFirst, cutsSteps, storesTimers, writesTimer } from './server-restarts.ts';
@@ -143,7 +143,8 @@ export class ProcessSteps {
     const sends = this.#sendsOf(index, outcome.step, step.action);
     const effects = before === undefined || before.length === 0 ? sends : [...before, ...sends];
     const action = this.actions.restarting(step.action, this.#restartedBy(step));
-    return { own: this.stateSlots.pairValue(index, outcome.next, inbox), action, effects };
+    const own = this.stateSlots.pairValue(index, outcome.next, inbox);
+    return withUnansweredClients(this.stateSlots, index, outcome.step, { own, action, effects });
   }
 
   /**

@@ -413,8 +413,8 @@ export class ProcessTable {
     );
   }
 
-  #sessionsOf({ state, silence: { orphans } }: ProcessState): Sessions {
-    return { all: sessionsIn(this.declaration, state), orphans };
+  #sessionsOf({ state, alive, silence: { orphans } }: ProcessState): Sessions {
+    return { all: sessionsIn(this.declaration, state), orphans, state: alive ? state : undefined };
   }
 
   /**

@@ -2,9 +2,14 @@
  * Tracks the *orphans*: sessions whose client has restarted, and which will never get another
  * heartbeat. A session is a timer that a role lists among its `failures` and that awaits a process,
  * its client.
+ *
+ * If a session could belong to either life of a restarted client, it is listed as an *uncertain*
+ * orphan. Such a session may expire, but need not.
  */
 import { memoize } from '../../base/maps.ts';
 import { isMarkedBy } from '../../protocol/late-requests.ts';
+import { isAlike } from '../../protocol/plain-data.ts';
+import { isObject } from '../../protocol/records.ts';
 import { hasEarlierRules, type ProcessDeclaration } from '../../protocol/process-declarations.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { ProcessId } from '../../protocol/role.ts';
@@ -15,22 +20,24 @@ import type { LocalState } from '../statechart/local-state.ts';
 import type { LocalStep } from '../statechart/local-step.ts';
 import { isTimerCalled } from './action.ts';
 import { awaitingName } from './declared-names.ts';
-import { isFailureTimer, type SessionTimer } from './failures.ts';
+import { isFailureTimer, isOrphan, type SessionTimer } from './failures.ts';
 
 /** The sessions of a process, and those among them whose client has restarted. */
 export interface Sessions {
   readonly all: readonly SessionTimer[];
   readonly orphans: readonly SessionTimer[];
+  /** The state of the process's chart. Undefined while the process is down. */
+  readonly state: LocalState | undefined;
 }
 
 /**
  * A placeholder for all sessions that a server may still start for a client's requests from before
- * its restart, for example when a lock passes to a waiter. It lasts until the server handles a
- * message that the client has sent since the restart, or a message from a process that has got one:
- * see {@link withRelay}.
+ * its restart, for example when a lock passes to a waiter. It becomes uncertain when the server
+ * handles a message that the client has sent since the restart, or a message from a process that
+ * has got one: see {@link withRelay}.
  */
-export function laterSessionsOf(client: ProcessId): SessionTimer {
-  return { id: '', client };
+export function laterSessionsOf(client: ProcessId, isUncertain = false): SessionTimer {
+  return { id: '', client, ...(isUncertain && { isUncertain }) };
 }
 
 /**
@@ -51,6 +58,7 @@ export function withRelay(
   to: ProcessId,
 ): readonly SessionTimer[] {
   const relays = orphans
+    .filter(({ isUncertain }) => !isUncertain)
     .filter(({ id, client, relay = client }) => id === '' && relay === from && client !== to)
     .map((one) => ({ ...one, relay: to }));
   return relays.length === 0 ? orphans : sortedSessions([...orphans, ...relays]);
@@ -58,14 +66,16 @@ export function withRelay(
 
 /**
  * Adds the sessions that a client's restart has orphaned. It forgets which processes had heard from
- * the client before this restart.
+ * the client before this restart, and which of its sessions were uncertain.
  */
 export function withAbandoned(
   orphans: readonly SessionTimer[],
   client: ProcessId,
   abandoned: readonly SessionTimer[],
 ): readonly SessionTimer[] {
-  const kept = orphans.filter((one) => one.client !== client || one.relay === undefined);
+  const kept = orphans.filter(
+    (one) => one.client !== client || (one.relay === undefined && !one.isUncertain),
+  );
   return sortedSessions([...kept, ...abandoned]);
 }
 
@@ -126,42 +136,131 @@ function closes({ server }: ProcessDeclaration, message: TypedEvent | undefined)
 /**
  * The orphaned sessions (those of restarted clients) after a server's step. A timer that replaces
  * an orphan's timer is an orphan too, for example after a keep-alive or a restart of the server. So
- * is a session that a client requested before its restart.
+ * is a session that a client requested before its restart. Once the server has heard from both
+ * lives of a client, a timer that starts is uncertain, unless the step shows its life.
  *
  * @param message - The message that the step handles, if any.
  */
 export function orphansAfter(
   server: ProcessDeclaration,
-  { all, orphans }: Sessions,
+  { all, orphans, state }: Sessions,
   { next, timersBefore, taken }: Pick<LocalStep, 'next' | 'timersBefore' | 'taken'>,
   message?: TypedEvent,
 ): readonly SessionTimer[] {
   const earlier = earlierSenderOf(server, message);
   const stopped = server.revivesSessions ? [] : all.filter(({ id }) => !timersBefore.includes(id));
   const sender = taken && earlier === undefined ? senderOf(message) : undefined;
-  // A sender that has its own session is taken to act for itself, not to forward another client's
-  // request.
-  const isClient = all.some(({ client }) => client === sender);
-  const heard = orphans.filter(
-    ({ client, relay }) =>
-      client === sender || (relay !== undefined && relay === sender && !isClient),
-  );
-  const unheard = orphans.filter(
-    ({ id, client }) => id === '' && !heard.some((one) => one.client === client),
-  );
-  const isOrphan = (session: SessionTimer) => {
+  const later = laterSessionsAfter(server, { all, orphans }, sender);
+  const entriesFor = (session: SessionTimer): readonly SessionTimer[] => {
     const { client } = session;
-    if (client === earlier && closes(server, message)) return true;
+    if (client === earlier && closes(server, message)) return [session];
     const id = timersBefore[next.timers.findIndex((timer) => timer.id === session.id)];
     const before =
       id === undefined
         ? replacedBy(server, session, stopped)
         : all.filter((one) => one.id === id && one.client === client);
-    if (before.length === 0)
-      return client === earlier || includesSession(unheard, laterSessionsOf(client));
-    return before.some((one) => includesSession(orphans, one));
+    const uncertain = [{ ...session, isUncertain: true } as const];
+    const hasTwoLives = later.some((one) => one.client === client && one.isUncertain);
+    const step = state && { server, before: state, next, message };
+    if (before.length === 0) {
+      if (hasTwoLives && !(step && introduces(step, session))) return uncertain;
+      return client === earlier || isOrphan(later, laterSessionsOf(client)) ? [session] : [];
+    }
+    const wasOrphan = before.some((one) => isOrphan(orphans, one));
+    const isReplaced = id === undefined && step !== undefined;
+    if (hasTwoLives && isReplaced && !onlyRenews(step, session, wasOrphan)) return uncertain;
+    if (wasOrphan) return [session];
+    return before.some((one) => includesSession(orphans, one)) ? uncertain : [];
   };
-  return sortedSessions([...unheard, ...sessionsIn(server, next).filter(isOrphan)]);
+  return sortedSessions([...later, ...sessionsIn(server, next).flatMap(entriesFor)]);
+}
+
+/**
+ * The placeholders for later sessions (see {@link laterSessionsOf}), after a server has handled a
+ * message from the current life of `sender`.
+ */
+function laterSessionsAfter(
+  server: ProcessDeclaration,
+  { all, orphans }: Omit<Sessions, 'state'>,
+  sender: ProcessId | undefined,
+): readonly SessionTimer[] {
+  // In older traces, a sender that has its own session never forwards another client's request.
+  const mayForward = hasUncertainSessions(server) || all.every(({ client }) => client !== sender);
+  const heard = orphans.filter(
+    ({ client, relay }) =>
+      client === sender || (relay !== undefined && relay === sender && mayForward),
+  );
+  return orphans
+    .filter(({ id }) => id === '')
+    .flatMap((placeholder) => {
+      if (heard.every(({ client }) => client !== placeholder.client)) return placeholder;
+      return hasUncertainSessions(server) ? laterSessionsOf(placeholder.client, true) : [];
+    });
+}
+
+/** Whether a server's sessions can be uncertain. A connection shows the life of each request. */
+export function hasUncertainSessions(server: ProcessDeclaration): boolean {
+  return needsMarks(server) && server.rules === undefined;
+}
+
+/** A step of a running server that starts the timer of a session. */
+interface StartingStep {
+  readonly server: ProcessDeclaration;
+  readonly before: LocalState;
+  readonly next: LocalState;
+  readonly message: TypedEvent | undefined;
+}
+
+/**
+ * Whether a session belongs to the life that has sent the message. That is certain if the message
+ * brings the name of the client or of the session into the server's context, because no waiting
+ * request can have had that name.
+ */
+function introduces(step: StartingStep, session: SessionTimer): boolean {
+  if (senderOf(step.message) !== session.client) return false;
+  const known = textsInContext(step.before);
+  const stored = textsInContext(step.next);
+  const name = nameInMessage(step, session);
+  return (
+    (name !== undefined && !known.includes(name) && stored.includes(name)) ||
+    // A request may wait under a longer name, such as `client1:7`.
+    (!known.some((text) => text.includes(session.client)) && stored.includes(session.client))
+  );
+}
+
+/**
+ * Whether a step changes nothing but the timer of a session, so that the session stays with its
+ * life. An orphan must also be named, or else the new life may be asking for a session of its own.
+ */
+function onlyRenews(step: StartingStep, session: SessionTimer, wasOrphan: boolean): boolean {
+  const dataOf = ({ snapshot }: LocalState): unknown[] => [snapshot.value, snapshot.context];
+  const isMeant = !wasOrphan || nameInMessage(step, session) !== undefined;
+  return isMeant && isAlike(dataOf(step.before), dataOf(step.next));
+}
+
+/**
+ * The part of a timer's name that matches the `*` in `awaits`, if the message contains it. The name
+ * of the client doesn't count, because all its lives share that name.
+ */
+function nameInMessage({ server, message }: StartingStep, { id, client }: SessionTimer) {
+  const timer = timerName(server, id);
+  const pattern = awaitingName(server, timer)!;
+  if (!pattern.endsWith('*')) return undefined;
+  const name = timer.slice(pattern.length - 1);
+  return name !== client && textsOf(Object.values(message ?? {})).includes(name) ? name : undefined;
+}
+
+function textsInContext({ snapshot }: LocalState): readonly string[] {
+  return textsOf(Object.values((snapshot.context ?? {}) as object));
+}
+
+/** The strings, numbers and keys in some data. */
+function textsOf(data: unknown, seen = new Set<object>()): readonly string[] {
+  if (typeof data === 'string' || typeof data === 'number') return [String(data)];
+  if (!isObject(data) || seen.has(data)) return [];
+  seen.add(data);
+  const parts = Symbol.iterator in data ? [...(data as Iterable<unknown>)] : Object.entries(data);
+  return parts.flatMap((part) => textsOf(part, seen));
 }
 
 /** The sessions of a server that lose their heartbeats forever when a client restarts. */
@@ -183,7 +282,11 @@ export function orphansAfterCrash(
   before: Sessions,
   next: LocalState,
 ): readonly SessionTimer[] {
-  return orphansAfter(server, before, { next, timersBefore: [], taken: true });
+  return orphansAfter(
+    server,
+    { ...before, state: undefined },
+    { next, timersBefore: [], taken: true },
+  );
 }
 
 /**
@@ -204,7 +307,7 @@ function replacedBy(
 
 /**
  * Whether an accurate timer suspects a client because the client has restarted since the session
- * began.
+ * began, or may have.
  */
 export function isAbandoned(
   server: ProcessDeclaration,
@@ -215,17 +318,14 @@ export function isAbandoned(
 }
 
 /** Whether a list contains a session with the same timer ID and client. */
-export function includesSession(
-  sessions: readonly SessionTimer[],
-  { id, client }: SessionTimer,
-): boolean {
+function includesSession(sessions: readonly SessionTimer[], { id, client }: SessionTimer): boolean {
   return sessions.some((one) => one.id === id && one.client === client);
 }
 
 /** Sorts sessions and removes duplicates, so that equal sets of sessions give equal states. */
 export function sortedSessions(sessions: readonly SessionTimer[]): readonly SessionTimer[] {
   const byText = new Map(
-    sessions.map((one) => [JSON.stringify([one.id, one.client, one.relay]), one]),
+    sessions.map((one) => [JSON.stringify([one.id, one.client, one.relay, one.isUncertain]), one]),
   );
   return [...byText.keys()].sort().map((text) => byText.get(text)!);
 }

@@ -6,7 +6,12 @@ import { stimuliIn } from '../../engine/statechart/stimuli.ts';
 import type { Trigger } from '../../engine/statechart/trigger.ts';
 import type { EventData } from '../../engine/system/action.ts';
 import { awaitingName } from '../../engine/system/declared-names.ts';
-import { isFailureTimer } from '../../engine/system/failures.ts';
+import {
+  isFailureTimer,
+  isOrphan,
+  isUncertainTimer,
+  type SessionTimer,
+} from '../../engine/system/failures.ts';
 import {
   commitsFirst,
   storesTimers,
@@ -14,11 +19,12 @@ import {
 } from '../../engine/system/server-restarts.ts';
 import {
   hasSessions,
-  includesSession,
+  hasUncertainSessions,
   laterSessionsOf,
   needsMarks,
   orphansAfter,
   sessionsIn,
+  type Sessions,
 } from '../../engine/system/sessions.ts';
 import type { TimerChanges } from '../../engine/system/time/clock.ts';
 import { heartbeatsOf, withRenewal } from '../../engine/system/time/heartbeats.ts';
@@ -76,6 +82,8 @@ interface ChartTimer extends RunningTimer {
    * first start is 1, and 0 means any earlier incarnation.
    */
   readonly incarnations?: Readonly<Record<ProcessId, number>>;
+  /** Whether the session may instead belong to an earlier incarnation, and so may expire. */
+  readonly isUncertain?: boolean;
   /** For the timer of a session, when it would be due without further heartbeats. */
   readonly unrenewedMs?: number;
 }
@@ -106,6 +114,7 @@ export class ChartInstance implements Instance {
     const clock = this.#isTimed && { now: startTime + clockMs };
     const take = (trigger: Trigger) => stepper.step(this.#state, { ...trigger, ...clock });
     const step = input.kind === 'refresh' ? undefined : take(this.#makeTrigger(input));
+    const before = this.#state;
     const state = (this.#state = step?.next ?? this.#state!);
     const request = input.kind === 'deliver' ? packetEvent(input.packet) : undefined;
     const changes =
@@ -116,7 +125,8 @@ export class ChartInstance implements Instance {
           )
         : step && withRenewal(this.#setup.model, declaration, step, request);
     const timers = changes === undefined ? this.#timers : this.#timersAfter(changes, clockMs);
-    const sessions = step === undefined ? timers : this.#withIncarnations(timers, step, input);
+    const sessions =
+      step === undefined ? timers : this.#withIncarnations(timers, step, input, before);
     this.#timers = sessions.map((timer) => this.#withHeartbeats(timer, clockMs));
     const stimuli = stimuliIn(declaration, state.snapshot) as readonly EventData[];
     return {
@@ -213,30 +223,53 @@ export class ChartInstance implements Instance {
    * Adds to each session timer the incarnations of the clients whose heartbeats renew it. See
    * `sessions.ts`.
    */
-  #withIncarnations(timers: readonly ChartTimer[], step: LocalStep, input: InstanceInput) {
-    const { declaration, model, watch } = this.#setup;
+  #withIncarnations(
+    timers: readonly ChartTimer[],
+    step: LocalStep,
+    input: InstanceInput,
+    state: LocalState | undefined,
+  ) {
+    const { declaration, watch } = this.#setup;
     if (!hasSessions(declaration)) return timers;
     const earlier = input.kind === 'start' ? (this.#setup.timers ?? []) : this.#timers;
-    const all = (earlier as readonly ChartTimer[]).flatMap(({ id, incarnations = {} }) =>
-      Object.entries(incarnations).map(([client, incarnation]) => ({ id, client, incarnation })),
-    );
-    const old = all.filter(({ client, incarnation }) => incarnation !== watch(client).starts);
-    const unheard = model.processes.filter(
-      ({ id }) => needsMarks(declaration) && !watch(id).isKnown,
-    );
-    const before = { all, orphans: [...old, ...unheard.map(({ id }) => laterSessionsOf(id))] };
-    const isOld = input.kind === 'deliver' && input.isFromEarlierLife === true;
-    const message = isOld ? { type: '', from: input.from, ...markOf(input.from) } : undefined;
+    const before = this.#sessionsOf(earlier as readonly ChartTimer[], state);
+    const message =
+      input.kind === 'deliver'
+        ? {
+            ...packetEvent(input.packet),
+            from: input.from,
+            ...(input.isFromEarlierLife === true && markOf(input.from)),
+          }
+        : undefined;
     const orphans = orphansAfter(declaration, before, step, message);
     const sessions = sessionsIn(declaration, step.next);
     return timers.map(({ incarnations: _incarnations, ...timer }): ChartTimer => {
       const incarnations = sessions
         .filter(({ id }) => id === timer.id)
-        .map((one) => [one.client, includesSession(orphans, one) ? 0 : watch(one.client).starts]);
-      return incarnations.length === 0
-        ? timer
-        : { ...timer, incarnations: Object.fromEntries(incarnations) as never };
+        .map((one) => [one.client, isOrphan(orphans, one) ? 0 : watch(one.client).starts]);
+      if (incarnations.length === 0) return timer;
+      const isUncertain = isUncertainTimer(orphans, timer.id);
+      return { ...timer, incarnations: Object.fromEntries(incarnations) as never, isUncertain };
     });
+  }
+
+  /** The sessions among some timers, in the form that searches use. */
+  #sessionsOf(timers: readonly ChartTimer[], state: LocalState | undefined): Sessions {
+    const { declaration, model, watch } = this.#setup;
+    const all = timers.flatMap(({ id, incarnations = {}, isUncertain }) =>
+      Object.entries(incarnations).map(([client, life]) => ({ id, client, life, isUncertain })),
+    );
+    const orphans = all.flatMap(({ id, client, life, isUncertain }): SessionTimer[] => {
+      if (life !== watch(client).starts) return [{ id, client }];
+      return isUncertain === true ? [{ id, client, isUncertain }] : [];
+    });
+    const later = model.processes.flatMap(({ id }) => {
+      const { starts, isKnown } = watch(id);
+      if (!isKnown) return needsMarks(declaration) ? laterSessionsOf(id) : [];
+      return starts > 1 && hasUncertainSessions(declaration) ? laterSessionsOf(id, true) : [];
+    });
+    const sessions = all.map(({ id, client }) => ({ id, client }));
+    return { all: sessions, orphans: [...orphans, ...later], state };
   }
 
   /**
@@ -257,7 +290,8 @@ export class ChartInstance implements Instance {
     const { areInTime, least, most, resumption } = heartbeatsOf(model, declaration, delayMs, 1);
     const isNew = timer.isFailure === undefined;
     if (isFailure) {
-      const isRenewed = areInTime && (isNew || dueMs > clockMs + resumption);
+      const isInTime = areInTime && timer.isUncertain !== true;
+      const isRenewed = isInTime && (isNew || dueMs > clockMs + resumption);
       return { ...timer, isFailure, unrenewedMs: dueMs, dueMs: isRenewed ? Infinity : dueMs };
     }
     if (isNew) return { ...timer, isFailure };

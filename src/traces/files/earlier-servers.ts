@@ -23,6 +23,7 @@ const versions: readonly ServerVersion[] = [
   'beforeLateRequests',
   'beforeLag',
   'beforeOutages',
+  'beforeUncertainSessions',
 ];
 
 const currentStamp = versions.length + 1;
@@ -84,7 +85,7 @@ export function withServerVersion(protocol: Protocol, rules: ServerVersion): Pro
   return withChangedRoles(protocol, (role) => {
     const { server } = role;
     const own = { ...role, rules, revivesSessions: isAtMost('beforeCrashes') };
-    if (server === undefined || rules === 'beforeOutages') return own;
+    if (server === undefined || !isAtMost('beforeLag')) return own;
     const chart = server.chartBeforeLag?.(role.chart as never) ?? role.chart;
     const withoutLag = { ...server, overtakes: undefined, withLag: undefined };
     if (rules === 'beforeLag') return { ...own, chart, server: withoutLag };

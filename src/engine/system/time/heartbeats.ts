@@ -76,7 +76,11 @@ export function heartbeatsOf(
       ? 2 * faults.drift!.ticks * (time.tick ?? 1)
       : 0;
   const intervalMs = server.heartbeatMs ?? sessionMs / heartbeatsPerSession;
-  const gapMs = intervalMs + errorMs(false);
+  // Each loss that the budget allows can hit a heartbeat. Older traces lose none.
+  const mayLose = server.rules === undefined && intervalMs > 0 && canFail(model, 'drop', server);
+  const { loss } = model.network;
+  const lostMs = mayLose ? intervalMs * Math.min(isPossible(loss), loss?.maxEach ?? Infinity) : 0;
+  const gapMs = intervalMs + lostMs + errorMs(false);
   // Round to the protocol's declared tick, so that searches with shorter ticks get the same
   // durations.
   const { tick: grainMs = 1 } = declaredTimeOf(model);
@@ -93,7 +97,7 @@ export function heartbeatsOf(
     // A partition also holds up the heartbeat that is in flight.
     least: mayStop ? Math.max(0, whole - rounded(gapMs) - (mayPart ? delay : 0)) : whole,
     most: whole + delay,
-    resumption: delay + (mayDrop ? rounded(gapMs) : 0),
+    resumption: delay + rounded(mayDrop ? gapMs : lostMs),
   };
 }
 
@@ -138,6 +142,8 @@ export interface SessionChange {
   readonly cause: 'started' | 'kept' | 'fault' | 'unblocked';
   /** Whether no heartbeats arrive now. */
   readonly isSilent: boolean;
+  /** Whether the session may belong to an earlier life of its client: see `sessions.ts`. */
+  readonly isUncertain: boolean;
   /** Whether the timer can't fire within the given number of ticks. */
   readonly outlasts: (ticks: number) => boolean;
   /** Whether `limit` is more than the given number of ticks away. */
@@ -153,7 +159,7 @@ export function limitAfter(heartbeats: Heartbeats, change: SessionChange): numbe
   const { limit, cause, isSilent } = change;
   const wasSilent = limit !== undefined && limit !== Infinity;
   if (!isSilent) {
-    if (!areInTime) return Infinity;
+    if (!areInTime || change.isUncertain) return Infinity;
     if (cause === 'started') return undefined;
     if (!wasSilent) return limit;
     return change.outlasts(resumption) ? undefined : Infinity;

@@ -19,6 +19,7 @@ import { awaitingName } from '../declared-names.ts';
 import {
   areSilent,
   isFailureTimer,
+  isUncertainTimer,
   silenceAfter,
   withoutFailures,
   type SessionTimer,
@@ -109,6 +110,7 @@ export class TimerTable {
       return limitAfter(this.#heartbeatsFor(timer)!, {
         ...change,
         isSilent: paused || areSilent(silence, timer.id, this.awaitedIn(state, timer)),
+        isUncertain: isUncertainTimer(silence.orphans, timer.id),
         outlasts: (ticks) => clock.remaining[at]! > ticks,
         isLimitBeyond: (ticks) => change.limit! > ticks,
       });
