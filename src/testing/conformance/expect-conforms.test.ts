@@ -361,7 +361,7 @@ describe('An implementation that awaits another process', () => {
 describe('An implementation that never returns', () => {
   it('is reported before the test times out', async () => {
     // Vitest itself keeps the real timeout.
-    TestRunner.getCurrentTest()!.timeout = 200;
+    TestRunner.getCurrentTest()!.timeout = 2000;
     const testing = expectConforms(shopping, {
       role: 'shop',
       implementation: () => ({
@@ -373,7 +373,7 @@ describe('An implementation that never returns', () => {
       }),
     });
     await expect(testing).rejects.toThrow(
-      /has taken \d of 14 steps. "stimulus order at shop" has not returned.* 200 ms\.\n {2}Fix: /,
+      /has taken \d of 14 steps. "stimulus order at shop" has not returned.* 2000 ms\.\n {2}Fix: /,
     );
   });
 });
