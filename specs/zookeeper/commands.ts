@@ -101,7 +101,8 @@ function nodeChanges(before: readonly Znode[], after: readonly Znode[]): readonl
   ];
 }
 
-const sessionText = ({ id }: Session) => `session ${id}`;
+const sessionText = ({ id, timeoutMs, isLimited }: Session) =>
+  isLimited ? `session ${id} (granted ${timeoutMs} ms)` : `session ${id}`;
 
 const watchText = (watch: Watch) =>
   `watch ${watch.kind === 'data' ? znodeText(watch.path) : directoryText(watch.directory)}`;

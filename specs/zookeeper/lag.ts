@@ -15,7 +15,7 @@ import {
   type EventObject,
 } from 'xstate';
 import type * as api from './messages.ts';
-import { isOpen, withWatchOf } from './service.ts';
+import { deletionsAtEnd, isOpen, withWatchOf } from './service.ts';
 import {
   childrenIn,
   ephemeralsOf,
@@ -49,6 +49,13 @@ export interface CatchUp extends api.InSession {
   readonly order?: number;
 }
 
+/** The server's hash set settles the order in which `close` deletes the nodes of a session. */
+interface Shuffle extends api.InSession {
+  readonly type: 'shuffle';
+  /** An index into {@link deletionOrders}. */
+  readonly order: number;
+}
+
 type Read = api.Exists | api.GetData | api.GetChildren;
 
 interface Step<Event extends EventObject> {
@@ -71,7 +78,10 @@ interface Outcome {
  */
 export function laggingRole(own: Role, deposedLeader: boolean): Partial<Role> {
   const { chart, stimuliOf, chooseStimuli } = role(withLag(own.chart, deposedLeader), {
-    stimuli: ({ context }) => catchUpsIn({ ...emptyTree, ...context }),
+    stimuli: ({ context }) => {
+      const tree = { ...emptyTree, ...context };
+      return [...catchUpsIn(tree), ...shufflesIn(tree)];
+    },
   });
   return {
     chart,
@@ -79,7 +89,7 @@ export function laggingRole(own: Role, deposedLeader: boolean): Partial<Role> {
     chooseStimuli,
     inputsOf: (process) => own.inputsOf(process).map((input) => withNoneLingering(input)),
     durable: [...own.durable, 'lingering'],
-    failures: [...(own.failures ?? []), 'catchUp'],
+    failures: [...(own.failures ?? []), 'catchUp', 'shuffle'],
     actors: { ...own.actors, replication: { done: [undefined], error: [] } },
     ghostFields: [...(own.ghostFields ?? []), 'stale'],
     ...(own.server && {
@@ -99,6 +109,7 @@ const withNoneLingering = (input: unknown) => Object.assign({ lingering: [] }, i
 const sentences = {
   catchUp: ({ event }: Step<CatchUp>) =>
     `the follower of session ${event.session} applies a transaction`,
+  shuffle: ({ event }: Step<Shuffle>) => `the nodes of session ${event.session} change their order`,
 };
 
 function withLag(chart: AnyStateMachine, deposedLeader: boolean): AnyStateMachine {
@@ -143,7 +154,13 @@ function withLag(chart: AnyStateMachine, deposedLeader: boolean): AnyStateMachin
     always: { guard: ({ context }: Step<EventObject>) => isLagging(context), target: 'lagging' },
   };
   return alterChart(provided, {
-    states: { serving: { initial: 'current', states: { current, lagging } } },
+    states: {
+      serving: {
+        initial: 'current',
+        states: { current, lagging },
+        on: { shuffle: { actions: shuffle } },
+      },
+    },
   });
 }
 
@@ -157,6 +174,21 @@ function catchUpsIn(tree: WithLag): readonly CatchUp[] {
       session,
       ...(order > 0 && { order }),
     }));
+  });
+}
+
+/**
+ * The other orders in which sessions can hear of their own `close`. That request is one step, so
+ * the choice precedes it. Only a session that watches several of its own nodes has a choice.
+ */
+function shufflesIn(tree: WithLag): readonly Shuffle[] {
+  if (tree.closesInAnyOrder === undefined) return [];
+  return tree.sessions.flatMap(({ id: session, deletionOrder }) => {
+    if (deletionOrder !== undefined) return [];
+    const orders = deletionOrders(tree, session, deletionsAtEnd(tree, { session }));
+    return [...orders.keys()]
+      .slice(1)
+      .map((order) => ({ type: 'shuffle', session, order }) as const);
   });
 }
 
@@ -219,6 +251,14 @@ const catchUpOnce = applying<CatchUp>(({ context, event }) =>
   afterNext(context, event.session, event.order),
 );
 
+const shuffle = action<Shuffle>(({ context, event: { session, order }, enqueue }) => {
+  enqueue.assign({
+    sessions: context.sessions.map((one) =>
+      one.id === session ? { ...one, deletionOrder: order } : one,
+    ),
+  });
+});
+
 const catchUpFully = applying<EventObject & api.InSession>(({ context, event }) =>
   afterAll(context, [event.session]),
 );
@@ -248,11 +288,16 @@ const notifyWatchers = applying<EventObject & api.InSession, readonly Change[]>(
       changes,
       ...(endsSession && { endsSession }),
     };
-    const sessions = context.sessions.map((one) => ({
+    const earlier = afterAll(context, writers);
+    const sessions = earlier.tree.sessions.map((one) => ({
       ...one,
       backlog: [...(one.backlog ?? []), transaction],
     }));
-    return afterAll({ ...context, sessions }, writers);
+    const tree = { ...earlier.tree, sessions };
+    const writer = sessions.find(({ id }) => writers.includes(id));
+    if (writer === undefined) return { tree, sent: earlier.sent };
+    const own = afterNext(tree, writer.id, endsSession ? writer.deletionOrder : 0);
+    return { tree: own.tree, sent: [...earlier.sent, ...own.sent] };
   },
 );
 
@@ -344,7 +389,7 @@ function eventsOf(tree: Tree, session: number, changes: readonly Change[]) {
 }
 
 /**
- * The orders of an ended session's deletions that another session can tell apart by its
+ * The orders of an ended session's deletions that a session can tell apart by its
  * notifications. The given order is the first, and each one leaves out the deletions that fire no
  * watch.
  *

@@ -93,7 +93,8 @@ export type Close = InSession & { readonly type: 'close' };
 export type Open = {
   readonly type: 'open';
   /**
-   * How long the session outlasts the last heartbeat. By default, the role's `sessionTimeoutMs`.
+   * How long the session should outlast the last heartbeat. The server grants the nearest value
+   * within its `timeoutLimitsMs`. By default, the role's `sessionTimeoutMs`.
    */
   readonly timeoutMs?: number;
 };
@@ -229,8 +230,9 @@ export type Closed = { readonly type: 'closed' };
 export type SessionExpired = { readonly type: 'sessionExpired'; readonly session: number };
 
 /**
- * A crash of the server has lost this request or its reply, so the request may or may not have
- * taken effect. A chart only gets this message if it has a transition for `connectionLoss`.
+ * The network or a crash of the server has lost this request or its reply, so the request may or
+ * may not have taken effect. A chart only gets this message if it has a transition for
+ * `connectionLoss`.
  *
  * @example
  * setup({ types: { events: {} as Received<ZooKeeperResponse | ConnectionLoss> } });

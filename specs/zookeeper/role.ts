@@ -38,6 +38,17 @@ export interface EnsembleOptions<Value = string> {
    */
   readonly sessionTimeoutMs?: number | Readonly<Record<ProcessId, number>>;
   /**
+   * The least and the greatest timeout that the server grants to `open`, as `minSessionTimeout` and
+   * `maxSessionTimeout` set them. By default, 4,000 and 40,000, widened to include
+   * `sessionTimeoutMs`.
+   */
+  readonly timeoutLimitsMs?: {
+    /** The least timeout, in milliseconds. */
+    readonly min: number;
+    /** The greatest timeout, in milliseconds. */
+    readonly max: number;
+  };
+  /**
    * The time between two heartbeats of a client, in milliseconds; a third of its session's timeout
    * by default.
    */
@@ -51,8 +62,8 @@ export interface EnsembleOptions<Value = string> {
   readonly shuffled?: boolean;
   /**
    * Whether a session's server can lag behind the leader, as it can by default. If not, there are
-   * fewer states: every read is current, a write fires all its watches at once, and a session's
-   * ephemeral nodes are deleted from the oldest.
+   * fewer states, and you assume that every read is current, that a write fires all its watches at
+   * once, and that a session's ephemeral nodes are deleted from the oldest.
    */
   readonly staleReads?: boolean;
   /**
@@ -113,6 +124,10 @@ export function ensemble(options: EnsembleOptions): Role {
   return asServer(declared, {
     isOrdered: ordered,
     ...(staleReads && { withLag: (own) => laggingRole(own, deposedLeader) }),
+    withoutIdealizations: ({ inputsOf }, tickMs) => ({
+      inputsOf: (process) =>
+        inputsOf(process).map((input) => Object.assign(realisticInput(options, tickMs), input)),
+    }),
     withRestarts: (own) => ({
       chart: withRestartingClients(own.chart),
       durable: [...own.durable, 'detached'],
@@ -132,6 +147,30 @@ export function ensemble(options: EnsembleOptions): Role {
     ...(options.remembersWatches === undefined && { earlier: earlierEnsembles(options) }),
     ...(remembersWatches && { chartBeforeLag: droppingChildWatches }),
   });
+}
+
+/** The input that makes the service skip zxids, limit timeouts, and delete nodes in any order. */
+function realisticInput(options: EnsembleOptions, tickMs: number): Partial<Tree> {
+  return {
+    skipsAfter: inputFor(options).zxid ?? 0,
+    timeoutLimitsMs: options.timeoutLimitsMs ?? defaultLimits(options, tickMs),
+    ...(options.staleReads !== false && { closesInAnyOrder: true }),
+  };
+}
+
+/**
+ * ZooKeeper's default limits are 2 and 20 times its `tickTime` of 2 s. They are rounded inward to
+ * whole ticks of the model, if one lies between them. A server that grants `sessionTimeoutMs` must
+ * have limits that include it.
+ */
+function defaultLimits({ sessionTimeoutMs = {} }: EnsembleOptions, tickMs: number) {
+  const grainMs = tickMs <= 40_000 ? tickMs : 1;
+  const granted =
+    typeof sessionTimeoutMs === 'number' ? [sessionTimeoutMs] : Object.values(sessionTimeoutMs);
+  return {
+    min: Math.min(Math.ceil(4000 / grainMs) * grainMs, ...granted),
+    max: Math.max(Math.floor(40_000 / grainMs) * grainMs, ...granted),
+  };
 }
 
 function withSessionsMax(chart: typeof service, sessionsMax: number | undefined): typeof service {
@@ -254,6 +293,7 @@ const optionsShape = shape.refined(
     directories: optional(shape.list(directory)),
     versions: optional(flag),
     sessionTimeoutMs: optional(shape.either(whole(1), shape.dictionary(whole(1)))),
+    timeoutLimitsMs: optional(record({ min: whole(1), max: whole(1) })),
     heartbeatMs: optional(whole(0)),
     sessionsMax: optional(whole(0)),
     shuffled: optional(flag),
@@ -274,6 +314,10 @@ function conflictIn(options: EnsembleOptions) {
   const stranger = Object.keys(sessionTimeoutMs).find((client) => !clients.includes(client));
   if (stranger !== undefined) {
     return { problem: `a "sessionTimeoutMs" for "${stranger}"`, fix: 'name only its "clients".' };
+  }
+  const { min = 0, max = Infinity } = options.timeoutLimitsMs ?? {};
+  if (min > max) {
+    return { problem: '"timeoutLimitsMs" whose "min" is above its "max"', fix: 'swap the two.' };
   }
   if (sessionsMax < clients.length) {
     return { problem: 'more "clients" than "sessionsMax"', fix: 'count their sessions in it.' };

@@ -16,6 +16,7 @@ import {
   isSame,
   missedEvent,
   newPath,
+  nextZxid,
   nodeAt,
   parsePath,
   refusalFor,
@@ -90,6 +91,15 @@ function requireNoDirectory(tree: Tree, operation: Asked | api.ZnodeOperation): 
 const sessionFor = (id: number, client: ProcessId, timeoutMs: number | undefined): Session =>
   timeoutMs === undefined ? { id, client } : { id, client, timeoutMs };
 
+/** Source: `ZooKeeperServer.processConnectRequest` in ZooKeeper 3.8. */
+function newSession(tree: Tree, client: ProcessId, askedMs: number | undefined): Session {
+  const id = tree.opened + 1;
+  if (askedMs === undefined) return sessionFor(id, client, tree.sessionTimeoutMs);
+  const { min = 0, max = Infinity } = tree.timeoutLimitsMs ?? {};
+  const timeoutMs = Math.min(Math.max(askedMs, min), max);
+  return { id, client, timeoutMs, ...(timeoutMs !== askedMs && { isLimited: true }) };
+}
+
 const withoutWatches = ({ watches }: Tree, { session }: api.InSession) => ({
   watches: watches.filter((watch) => watch.session !== session),
 });
@@ -111,7 +121,7 @@ export function withWatchOf(
 }
 
 /** The changes caused by the end of a session. */
-const endOf = (tree: Tree, { session }: api.InSession): readonly Change[] =>
+export const deletionsAtEnd = (tree: Tree, { session }: api.InSession): readonly Change[] =>
   ephemeralsOf(tree, session).map((path) => ({ type: 'nodeDeleted', path }));
 
 /** The event that ends a session after a long silence, and its timer. */
@@ -166,9 +176,9 @@ export const service = setup({
     setData: assign(({ context }, asked: api.SetData) => withData(context, asked)),
     executeMulti: assign(({ context }, asked: api.Multi) => afterMulti(context, asked).tree),
     openSession: assign(({ context }, { from, timeoutMs }: Received<api.Open>) => {
-      const { zxid, sessions, opened, sessionTimeoutMs } = context;
-      const session = sessionFor(opened + 1, from, timeoutMs ?? sessionTimeoutMs);
-      return { zxid: zxid + 1, sessions: [...sessions, session], opened: session.id };
+      const session = newSession(context, from, timeoutMs);
+      const sessions = [...context.sessions, session];
+      return { zxid: nextZxid(context), sessions, opened: session.id };
     }),
     endSession: assign(({ context }, { session }: api.InSession) => ({
       ...withoutNodes(context, ephemeralsOf(context, session)),
@@ -339,7 +349,10 @@ export const service = setup({
           guard: withEvent('isOpen'),
           actions: [
             withEvent('stopTimer'),
-            { type: 'notifyWatchers', params: ({ context, event }) => endOf(context, event) },
+            {
+              type: 'notifyWatchers',
+              params: ({ context, event }) => deletionsAtEnd(context, event),
+            },
             withEvent('endSession'),
             reply({ type: 'closed' }),
           ],
@@ -353,7 +366,10 @@ export const service = setup({
           actions: [
             withEvent('notifySessionEnd'),
             withEvent('silenceWatches'),
-            { type: 'notifyWatchers', params: ({ context, event }) => endOf(context, event) },
+            {
+              type: 'notifyWatchers',
+              params: ({ context, event }) => deletionsAtEnd(context, event),
+            },
             withEvent('endSession'),
           ],
         },

@@ -28,6 +28,13 @@ export interface Session {
   readonly client: ProcessId;
   /** Absent for the default. */
   readonly timeoutMs?: number;
+  /** Present if the client has asked for a timeout beyond the server's limits. */
+  readonly isLimited?: true;
+  /**
+   * The order in which `close` would delete the session's nodes, as an index into the orders that
+   * its own watches can tell apart. Absent for the order of their creation.
+   */
+  readonly deletionOrder?: number;
   /**
    * The missing nodes whose watches `connect` has removed, until the client watches them again.
    * Absent if there are none.
@@ -78,6 +85,12 @@ export interface Tree<Value = string> {
    * The timeout of the sessions that a client opens without choosing one. Absent for the default.
    */
   readonly sessionTimeoutMs?: number;
+  /** The range of the timeouts that `open` grants. Absent if it grants any. */
+  readonly timeoutLimitsMs?: { readonly min: number; readonly max: number };
+  /** The zxid after which each transaction skips a number. Absent if zxids are consecutive. */
+  readonly skipsAfter?: number;
+  /** Present if a session that is closed hears of the deletion of its own nodes in any order. */
+  readonly closesInAnyOrder?: true;
 }
 
 /** A node that was created, deleted or changed. */
@@ -107,6 +120,14 @@ export function firstOf(epoch: number): number {
   return epoch * 2 ** 32;
 }
 
+/**
+ * The ID of the next transaction. A real server also spends zxids on refused writes and on other
+ * applications. One skipped number stands for all of them, because a choice would add states.
+ */
+export function nextZxid({ zxid, skipsAfter }: Tree): number {
+  return zxid + (skipsAfter === undefined ? 1 : 2);
+}
+
 /** The nodes of a directory, in the order of creation. */
 export function childrenIn({ nodes }: Tree, directory: string): readonly api.Path[] {
   return nodes.map(({ path }) => path).filter((path) => isSameDirectory(path.directory, directory));
@@ -133,7 +154,7 @@ export function counterFor({ creates }: Tree, directory: string) {
 /** Adds a node. */
 export function withNode(tree: Tree, request: api.Create): Partial<Tree> {
   const { directory, ephemeral, session } = request;
-  const zxid = tree.zxid + 1;
+  const zxid = nextZxid(tree);
   const node: Znode = {
     path: newPath(tree, request),
     data: dataIn(request),
@@ -159,7 +180,7 @@ export function withoutNodes(tree: Tree, paths: readonly api.Path[]): Partial<Tr
   const isLeft = (path: api.Path) => !paths.some((gone) => isSame(gone, path));
   const creates = Object.entries(tree.creates).filter(([key]) => isLeft(parsePath(key)));
   return {
-    zxid: tree.zxid + 1,
+    zxid: nextZxid(tree),
     nodes: tree.nodes.filter(({ path }) => isLeft(path)),
     creates: Object.fromEntries(creates),
   };
@@ -167,7 +188,7 @@ export function withoutNodes(tree: Tree, paths: readonly api.Path[]): Partial<Tr
 
 /** Sets the data of a node. */
 export function withData(tree: Tree, request: Omit<api.SetData, 'session'>): Partial<Tree> {
-  const zxid = tree.zxid + 1;
+  const zxid = nextZxid(tree);
   const written = (node: Znode) => ({
     ...node,
     data: dataIn(request),
@@ -220,7 +241,7 @@ export function afterMulti(
   readonly changes: readonly Change[];
   readonly answer: api.MultiDone | api.MultiFailed;
 } {
-  const zxid = before.zxid + 1;
+  const zxid = nextZxid(before);
   const changes: Change[] = [];
   const results: api.MultiDone['results'][number][] = [];
   let tree = before;
@@ -285,7 +306,9 @@ export function missedEvent(tree: Tree, asked: api.SetWatch): api.WatchEvent | u
   const { existed = !wasAwaited } = asked;
   if (!existed) return node && { type: 'nodeCreated', path };
   if (node === undefined) return { type: 'nodeDeleted', path };
-  return node.mzxid > zxid ? { type: 'nodeDataChanged', path } : undefined;
+  // A real server need not skip a number, so a watch from `zxid + 1` can miss the next change.
+  const seen = zxid >= (tree.skipsAfter ?? Infinity) ? zxid + 1 : zxid;
+  return node.mzxid > seen ? { type: 'nodeDataChanged', path } : undefined;
 }
 
 /**

@@ -231,7 +231,8 @@ export function modelForRuns(protocol: Protocol, choices: ModelChoices = {}): Mo
     network: { ...(mutation?.network ?? protocol.networkFor(parameters)), ...choices.network },
     faults: chosenFaults(mutation?.faults ?? protocol.faultsFor(parameters), choices.faults ?? {}),
   };
-  const time = { ...(mutation?.time ?? protocol.timeFor(parameters)), ...choices.time };
+  const declaredTime = mutation?.time ?? protocol.timeFor(parameters);
+  const time = { ...declaredTime, ...choices.time };
   const roles = rolesForModel(protocol, parameters);
   validateRoles(roles);
   validateCounts(roles);
@@ -239,8 +240,9 @@ export function modelForRuns(protocol: Protocol, choices: ModelChoices = {}): Mo
   if (choices.mutation !== undefined) {
     validateMutation(choices.mutation, { ...mutation?.charts, ...mutation?.durable }, roles);
   }
+  const environment = { ...wanted, time, tickMs: declaredTime.tick ?? 1 };
   const processes = Object.keys(roles).flatMap((name) =>
-    processesOf(name, roleUnder(wanted.faults, time, name, roles), mutation),
+    processesOf(name, roleUnder(environment, name, roles), mutation),
   );
   const { network, faults, included } = withoutIncluded({
     ...wanted,
@@ -383,15 +385,16 @@ function startsOf(
 }
 
 /**
- * A copy of a model whose ready-made servers are built for the given faults instead of the model's
- * own. @internal
+ * A copy of a model whose ready-made servers are built for the given network and faults instead
+ * of the model's own. @internal
  */
-export function withServersUnder(model: Model, faults: Faults): Model {
-  const { protocol, parameters } = model;
+export function withServersUnder(model: Model, network: Network, faults: Faults): Model {
+  const { protocol, parameters, time } = model;
   const mutation = model.mutation === undefined ? undefined : protocol.mutations[model.mutation];
   const roles = rolesForModel(protocol, parameters);
+  const environment = { network, faults, time, tickMs: time.tick ?? 1 };
   const processes = Object.keys(roles).flatMap((name) =>
-    processesOf(name, roleUnder(faults, model.time, name, roles), mutation),
+    processesOf(name, roleUnder(environment, name, roles), mutation),
   );
   return { ...model, processes };
 }

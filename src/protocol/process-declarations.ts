@@ -5,7 +5,7 @@
 import type { NamedStimulus } from './stimulus-objects.ts';
 import type { AnyStateMachine } from 'xstate';
 import { FaultlineError } from '../base/errors.ts';
-import { isInScope, limitOf, type Faults, type Time } from './faults.ts';
+import { isInScope, limitOf, type Faults, type Network, type Time } from './faults.ts';
 import type { RoleLogRules } from './log-rules.ts';
 import type { ParameterValues } from './parameters.ts';
 import type { Program } from './program.ts';
@@ -23,7 +23,7 @@ import {
 } from './role.ts';
 import { withoutClock } from './without-clock.ts';
 import { withoutLateReplies } from './late-requests.ts';
-import { withEndingConnections } from './server-crashes.ts';
+import { withEndingConnections, type ConnectionTraits } from './server-crashes.ts';
 import { noticesRestarts, type ServerTraits } from './server.ts';
 import { strictPolicy, type ProcessPolicy } from './policy.ts';
 import { frozenCopy } from './values/copies.ts';
@@ -100,11 +100,22 @@ export interface ProcessDeclaration {
   readonly policy: ProcessPolicy;
 }
 
+/** The parts of a model on which the role of a ready-made server depends. */
+interface ServerEnvironment {
+  readonly network: Network;
+  readonly faults: Faults;
+  readonly time: Time;
+  /** The tick that the protocol declares. A search or a trace can have a finer one. */
+  readonly tickMs: number;
+}
+
 /**
  * Adapts the role `name` to a model's faults: a ready-made server gets the rules for restarts and crashes
  * only if these can happen.
  */
-export function roleUnder({ crash }: Faults, time: Time, name: string, roles: RoleRecord): Role {
+export function roleUnder(environment: ServerEnvironment, name: string, roles: RoleRecord): Role {
+  const { faults, time, tickMs } = environment;
+  const { crash } = faults;
   const role = roles[name]!;
   const { server } = role;
   if (server === undefined) return role;
@@ -112,20 +123,22 @@ export function roleUnder({ crash }: Faults, time: Time, name: string, roles: Ro
   const crashing = crashingRoles(crash, roles);
   const mayCrash = crashing.includes(name);
   const isCurrent = !hasEarlierRules(role);
-  const isLatest = isCurrent && [undefined, 'beforeUncertainSessions'].includes(role.rules);
+  const isLatest = isCurrent && role.rules === undefined;
+  const hasOutages = isLatest || role.rules === 'beforeUncertainSessions';
   const closes = mayRestart && noticesRestarts(server);
   const changes = [
     isCurrent && server.withLag,
     isCurrent && mayCrash && mayRestart && server.withCrashes,
-    isLatest && time.timeouts === 'timed' && server.withOutages,
-    isLatest && crashing.some((one) => !roles[one]!.server) && server.withDeadClients,
+    isLatest && ((own: Role) => server.withoutIdealizations?.(own, tickMs)),
+    hasOutages && time.timeouts === 'timed' && server.withOutages,
+    hasOutages && crashing.some((one) => !roles[one]!.server) && server.withDeadClients,
     closes && server.withRestarts,
   ];
   let changed = changes.reduce(
     (own, change) => (change ? { ...own, ...change(own as never) } : own),
     role,
   );
-  const connection = mayCrash ? connectionOf(server, isLatest) : undefined;
+  const connection = connectionOf(environment, name, roles);
   const lateRequests = closes && isCurrent ? server.lateRequests : undefined;
   changed = { ...changed, server: { ...changed.server!, connection, lateRequests } };
   if (connection) changed = withEndingConnections(changed, connection);
@@ -140,10 +153,31 @@ function crashingRoles(crash: Faults['crash'], roles: RoleRecord): readonly stri
   );
 }
 
-/** The connections that a server's crash ends. Under earlier rules, no client hears of that. */
-function connectionOf({ isOrdered, connection }: ServerTraits, isLatest: boolean) {
-  if (!isOrdered || connection === undefined) return undefined;
-  return isLatest ? connection : { ...connection, lossEvent: undefined };
+/** Whether the network can break a connection, and some chart handles the server's report. */
+function hearsOfNetworkLosses(
+  { network, faults }: ServerEnvironment,
+  { lossEvent: type }: ConnectionTraits,
+  roles: RoleRecord,
+): boolean {
+  if (type === undefined || limitOf(network.loss) + limitOf(faults.partition) === 0) return false;
+  return Object.values(roles).some(({ chart }) => chart.events.includes(type));
+}
+
+/**
+ * The connections of a server, if they can break. Under earlier rules, clients hear only of the
+ * losses in a crash, or of none.
+ */
+function connectionOf(environment: ServerEnvironment, name: string, roles: RoleRecord) {
+  const { server, rules } = roles[name]!;
+  if (server?.isOrdered !== true || server.connection === undefined) return undefined;
+  const { connection } = server;
+  const mayCrash = crashingRoles(environment.faults.crash, roles).includes(name);
+  if (rules === undefined && !hasEarlierRules(roles[name]!)) {
+    const mayBreak = mayCrash || hearsOfNetworkLosses(environment, connection, roles);
+    return mayBreak ? { ...connection, reportsNetworkLosses: true } : undefined;
+  }
+  if (!mayCrash) return undefined;
+  return rules === 'beforeUncertainSessions' ? connection : { ...connection, lossEvent: undefined };
 }
 
 /**

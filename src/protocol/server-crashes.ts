@@ -47,6 +47,8 @@ export interface ConnectionTraits {
    * its reply: see {@link lossReport}.
    */
   readonly lossEvent?: string | undefined;
+  /** Whether the library also reports what the network loses: see `loss-reports.ts`. */
+  readonly reportsNetworkLosses?: boolean;
 }
 
 /** A message or another event, of which the rules for server crashes read only the type. */
@@ -59,20 +61,19 @@ export type Resend = EventObject & { readonly from: ProcessId };
 export const restoreWatches = 'restoreWatches';
 
 /**
- * The field in which a reply holds its request, if the server can crash. Labels and texts leave it
- * out.
+ * The field in which a reply holds its request, if the server has {@link ConnectionTraits}. Labels
+ * and texts leave it out.
  */
 export const requestField = '$request';
 
 /**
  * What a client library does about a message that a crash has lost: nothing, or it sends the
- * request again.
+ * request again. With `cutOff`, it reports a message that a partition holds as lost.
  */
-export type CrashLoss = 'lost' | 'resent';
+export type CrashLoss = 'lost' | 'resent' | 'cutOff';
 
 /**
- * Adapts the role of a ready-made server to a model in which the server can crash and lose its
- * connections.
+ * Adapts the role of a ready-made server to a model in which the server can lose its connections.
  */
 export function withEndingConnections(role: Role, connection: ConnectionTraits): Role {
   const { keys = [], withRestoring, resends, repeatsRequests } = connection;

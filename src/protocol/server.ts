@@ -59,6 +59,13 @@ export interface ServerTraits {
    * no lag.
    */
   readonly withLag?: ((role: Role) => Partial<Role>) | undefined;
+  /**
+   * Changes the role so that it promises no more than a real server, such as consecutive numbers.
+   * Older traces, `faultline run` and its logs keep these promises.
+   *
+   * @param tickMs - The tick that the protocol declares.
+   */
+  readonly withoutIdealizations?: ((role: Role, tickMs: number) => Partial<Role>) | undefined;
   /** Changes the role in a timed model, so that its failovers take time. */
   readonly withOutages?: ((role: Role) => Partial<Role>) | undefined;
   /** Changes the role if a client can crash, so that the server can notice the closed socket. */
@@ -73,8 +80,8 @@ export interface ServerTraits {
   /** The hidden timers that end a failure, such as a failover. They fire under any fairness. */
   readonly recoveryTimers?: readonly string[];
   /**
-   * What a crash of the server does to its connections. In a model, only a server that can crash
-   * has this field.
+   * What a crash of the server does to its connections. In a model, only a server that can crash,
+   * or whose clients hear of the network's losses, has this field.
    */
   readonly connection?: ConnectionTraits | undefined;
   /**
@@ -147,8 +154,8 @@ export interface ServerTraits {
 /**
  * An earlier version of the ready-made servers. From the newest, these are the versions before:
  *
- * - a session could belong to either life of a client, heartbeats could be lost, and accurate
- *   timers noticed a failover
+ * - a session could belong to either life of a client, heartbeats could be lost, accurate timers
+ *   noticed a failover, zxids had gaps, timeouts had limits, and losses were reported
  * - a failover took time, a dead client's pop could end, and clients heard of lost connections
  * - replicas and watches could lag, calls could overtake each other, and ties came in any order
  * - requests could run late, and heartbeats had an interval

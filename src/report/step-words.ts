@@ -176,7 +176,8 @@ export const actionStyles: { readonly [Kind in ActionKind]: ActionStyle<Kind> } 
     word: 'lost',
     arrow: { line: 'solid', end: 'cross' },
     sentence: ({ process, from, message, inCrash }, code) => {
-      const loss = `${inCrash ? 'the crash' : 'the network'} loses ${code(eventText(message))} from ${from} to ${process}`;
+      const cause = inCrash === 'cutOff' ? 'the partition' : 'the crash';
+      const loss = `${inCrash ? cause : 'the network'} loses ${code(eventText(message))} from ${from} to ${process}`;
       return inCrash === 'resent'
         ? `${loss}, and the client's library sends the request again`
         : loss;

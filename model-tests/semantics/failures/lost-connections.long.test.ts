@@ -1,6 +1,6 @@
 /**
  * Clients whose bugs need a lost connection: a dead client's pop, the outage of a failover, and
- * ZooKeeper's `ConnectionLoss`. Each bug was hidden under version 7 of the rules.
+ * ZooKeeper's `ConnectionLoss`. Each bug was hidden under version 7 or 8 of the rules.
  */
 import {
   checkSync,
@@ -12,6 +12,7 @@ import {
   traceToJson,
   weak,
   type Faults,
+  type Network,
   type Protocol,
   type Time,
 } from 'faultline';
@@ -20,6 +21,7 @@ import { ensemble } from 'faultline/specs/zookeeper';
 import { describe, expect, it } from 'vitest';
 import { createMachine } from 'xstate';
 import type { EventData, Role } from '#faultline/internal';
+import type { ServerVersion } from '../../../src/protocol/server.ts';
 import { withServerVersion } from '../../../src/traces/files/earlier-servers.ts';
 import { linkIn } from '../../../src/traces/files/link.ts';
 import { linkTextTo, traceOfLink } from '../../../src/traces/files/trace-link.ts';
@@ -54,8 +56,8 @@ function withOthers(protocol: Protocol, charts: Record<string, object>): Protoco
 }
 
 /** All interpreters find the bug, which the earlier rules have hidden, and its trace replays. */
-async function expectNewBug(protocol: Protocol) {
-  expect(checkSync(earlier(protocol)).verdict).toBe('holds');
+async function expectNewBug(protocol: Protocol, rules: ServerVersion = 'beforeOutages') {
+  expect(checkSync(withServerVersion(protocol, rules)).verdict).toBe('holds');
   expect(await verdictOn(protocol)).toBe('violated');
   const [found] = checkSync(protocol).properties;
   const file = traceToJson(found!.trace!, { spec: protocol.id, property: found! });
@@ -64,10 +66,16 @@ async function expectNewBug(protocol: Protocol) {
 }
 
 /** Whether the client reaches `done`, if processes restart. */
-function verdictOnFinishing(server: Role, client: object, faults: Faults, time: Time) {
+function verdictOnFinishing(
+  server: Role,
+  client: object,
+  { loss, ...faults }: Faults & Pick<Network, 'loss'>,
+  time: Time,
+) {
   const protocol: Protocol = defineProtocol({
     id: 'finishing',
     roles: () => ({ server, client: role(createMachine(client)) }),
+    network: { order: 'fifo', ...(loss && { loss }) },
     faults,
     time,
     properties: ({ leadsTo }) => ({
@@ -256,6 +264,19 @@ describe('A client of ZooKeeper gets connectionLoss', () => {
       creating: { entry: create, on: { created: 'done', connectionLoss: 'retrying' } },
       retrying: { entry: create, on: { created: 'done', nodeExists: onExists } },
     });
+  const assuming = chartOf({
+    creating: { entry: create, on: { created: 'done', connectionLoss: 'reading' } },
+    reading: { entry: ask({ type: 'getData', path }), on: { noNode: 'wrong' } },
+  });
+  const once = chartOf({
+    creating: {
+      entry: create,
+      on: { created: 'answered', nodeExists: 'answered', connectionLoss: 'answered' },
+    },
+    answered: { on: { created: 'wrong', nodeExists: 'wrong', connectionLoss: 'wrong' } },
+  });
+  const syncing = (on: object) =>
+    chartOf({ syncing: { entry: ask({ type: 'sync' }), on: { synced: 'done', ...on } } });
 
   it('for a lost reply, so a retry can find its own node', async () => {
     await expectNewBug(withClient(server, candidate('wrong'), restartOf('server')));
@@ -268,10 +289,6 @@ describe('A client of ZooKeeper gets connectionLoss', () => {
   });
 
   it('for a lost request, so a client must not assume that it has run', async () => {
-    const assuming = chartOf({
-      creating: { entry: create, on: { created: 'done', connectionLoss: 'reading' } },
-      reading: { entry: ask({ type: 'getData', path }), on: { noNode: 'wrong' } },
-    });
     const protocol = withClient(server, assuming, restartOf('server'));
     expect(checkSync(earlier(protocol)).verdict).toBe('holds');
     expect(await verdictOn(protocol)).toBe('violated');
@@ -284,26 +301,90 @@ describe('A client of ZooKeeper gets connectionLoss', () => {
   });
 
   it('never together with the reply, nor for a request of its earlier life', async () => {
-    const once = chartOf({
-      creating: {
-        entry: create,
-        on: { created: 'answered', nodeExists: 'answered', connectionLoss: 'answered' },
-      },
-      answered: { on: { created: 'wrong', nodeExists: 'wrong', connectionLoss: 'wrong' } },
-    });
     const protocol = withClient(server, once, { crash: { max: 2, restart: true } });
     expect(await verdictOn(protocol)).toBe('holds');
   });
 
   it('for every lost request, so it needs no timeout', () => {
-    const syncing = (on: object) =>
-      chartOf({ syncing: { entry: ask({ type: 'sync' }), on: { synced: 'done', ...on } } });
     const verdictWith = (on: object) =>
       verdictOnFinishing(server, syncing({ sessionExpired: 'done', ...on }), restartOf('server'), {
         timeouts: 'nondeterministic',
       });
     expect(verdictWith({})).toBe('violated');
     expect(verdictWith({ connectionLoss: { target: 'syncing', reenter: true } })).toBe('holds');
+  });
+
+  const loss = { max: 2 };
+  const lossy = (client: object, time?: Time): Protocol => ({
+    ...withClient(server, client, {}, time),
+    networkFor: () => ({ order: 'fifo', loss }),
+  });
+  const parted = (partition: Faults['partition'] & {}) => (client: object, time?: Time) =>
+    withClient(
+      server,
+      client,
+      { partition: { ...partition, processes: ['server', 'client'] } },
+      time,
+    );
+  const healing = [
+    ['loss', lossy],
+    ['a partition that holds messages', parted({ max: 1 })],
+    ['a partition that drops messages', parted({ max: 1, messages: 'dropped' })],
+    ['a one-way partition', parted({ max: 1, messages: 'dropped', shapes: ['oneWay'] })],
+  ] as const;
+
+  describe.each(healing)('after %s', (_, under) => {
+    it('for a reply, so a retry can find its own node', async () => {
+      await expectNewBug(under(candidate('wrong')), 'beforeUncertainSessions');
+      expect(verdictOfZones(under(candidate('wrong'), timed))).toBe('violated');
+      expect(await verdictOn(under(candidate('done'), timed))).toBe('holds');
+    });
+
+    it('for a request, so a client must not assume that it has run', async () => {
+      const protocol = under(assuming);
+      const old = withServerVersion(protocol, 'beforeUncertainSessions');
+      expect([checkSync(old).verdict, await verdictOn(protocol)]).toEqual(['holds', 'violated']);
+    });
+
+    it('never together with the reply', async () => {
+      expect(await verdictOn(under(once, { timeouts: 'accurate' }))).toBe('holds');
+    });
+  });
+
+  it.each(['held', 'dropped'] as const)(
+    'in a permanent partition, messages: %s',
+    async (messages) => {
+      const under = parted({ max: 1, messages, heal: false });
+      const client = chartOf({
+        idle: { after: { 1000: 'creating' } },
+        creating: { entry: create, on: { connectionLoss: 'wrong' } },
+      });
+      await expectNewBug(under(client), 'beforeUncertainSessions');
+      expect(verdictOfZones(under(client, timed))).toBe('violated');
+    },
+  );
+
+  it('ahead of a watch event that the partition holds', async () => {
+    const client = chartOf({
+      watching: { entry: ask({ type: 'exists', path, watch: true }), on: { noNode: 'creating' } },
+      creating: { entry: create, on: { nodeCreated: 'done', connectionLoss: 'unsure' } },
+      unsure: { on: { nodeCreated: 'wrong' } },
+    });
+    await expectNewBug(parted({ max: 1 })(client), 'beforeUncertainSessions');
+  });
+
+  it('for every loss, and that report is never lost', () => {
+    const verdictWith = (on: object) =>
+      verdictOnFinishing(server, syncing(on), { loss }, { timeouts: 'accurate' });
+    expect(verdictWith({})).toBe('violated');
+    expect(verdictWith({ connectionLoss: { target: 'syncing', reenter: true } })).toBe('holds');
+  });
+
+  it('in a trace whose loss an option has added', () => {
+    const protocol = withClient(server, candidate('wrong'), {});
+    const [found] = checkSync(protocol, { network: { loss } }).properties;
+    const file = traceToJson(found!.trace!, { spec: protocol.id, property: found! });
+    expect(replayTrace(protocol, file).steps).toHaveLength(5);
   });
 });
 

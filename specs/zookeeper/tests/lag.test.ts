@@ -261,8 +261,37 @@ describe('The ephemeral nodes of a session', () => {
     expect(canHear(/nodeDeleted.*data/, scene)).toBe(false);
   });
 
+  const version8 = (wrong: RegExp, scene: Scene) =>
+    verdictOf(withServerVersion(never(wrong, scene), 'beforeUncertainSessions'));
+  const own = { nodes: [a, b].map((path) => ({ path, ephemeralOwner: 2 })) };
+  const list = { type: 'getChildren', directory: '', watch: true };
+
+  it.each([
+    [
+      'both nodes',
+      watch(a),
+      /nodeDeleted a, nodeDeleted b, closed/,
+      /nodeDeleted b, nodeDeleted a, closed/,
+    ],
+    [
+      'a node and its directory',
+      list,
+      /Changed, nodeDeleted b, closed/,
+      /nodeDeleted b, nodeChildrenChanged, closed/,
+    ],
+  ])('vanish in any order for their own session, if it watches %s', (_, first, oldest, other) => {
+    const scene = { ann: [], bob: [first, watch(b), { type: 'close' }], options: own };
+    expect([canHear(oldest, scene), canHear(other, scene)]).toEqual([true, true]);
+    expect([version8(oldest, scene), version8(other, scene)]).toEqual(['violated', 'holds']);
+  });
+
+  it('add no state if their session watches only one of them', () => {
+    const protocol = never(/told/, { ann: [], bob: [watch(b), { type: 'close' }], options: own });
+    const count = (one: Protocol) => checkSync(one).distinctStates;
+    expect(count(protocol)).toBe(count(withServerVersion(protocol, 'beforeUncertainSessions')));
+  });
+
   it('fire a watch on their directory before or after a watch on one of them', () => {
-    const list = { type: 'getChildren', directory: '', watch: true };
     const bob = [watch(b), list, 'children', tell('ann')];
     const scene = { ann: ['told', { type: 'close' }], bob, options };
     expect(canHear(/nodeChildrenChanged, nodeDeleted b/, scene)).toBe(true);

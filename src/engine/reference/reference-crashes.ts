@@ -13,15 +13,23 @@ import {
   type CrashLoss,
 } from '../../protocol/server-crashes.ts';
 import { serverTraits } from '../../protocol/server.ts';
+import { networkLossReport } from '../../protocol/loss-reports.ts';
 import type { EventData } from '../system/action.ts';
 import { isClosed, isClosing } from './reference-servers.ts';
 import {
+  lostInNetwork,
   newMessage,
   queuedMessageOf,
   queueFor,
   type ActionOnMessage,
 } from './reference-network.ts';
-import type { ReferenceMessage, ReferenceProcess, ReferenceState } from './reference-state.ts';
+import {
+  addressed,
+  isCut,
+  type ReferenceMessage,
+  type ReferenceProcess,
+  type ReferenceState,
+} from './reference-state.ts';
 import { suspecting } from './reference-timers.ts';
 
 /** The state after client libraries have reacted to the crash of a process. */
@@ -38,12 +46,14 @@ export function withResends(
   );
 }
 
-/** The ways in which a crash could lose a message, whatever the state is. */
+/** The ways in which a broken connection could lose a message, whatever the state is. */
 export function candidateLosses(
   model: Model,
   { from, to }: ReferenceMessage,
 ): readonly CrashLoss[] {
-  return [from, to].some((id) => serverTraits(model, id)?.connection) ? ['lost', 'resent'] : [];
+  return [from, to].some((id) => serverTraits(model, id)?.connection)
+    ? ['lost', 'resent', 'cutOff']
+    : [];
 }
 
 /** The ways in which a message can be lost now, because a server is down. */
@@ -75,15 +85,16 @@ function crashLossesOf(
     .map(({ loss }) => loss);
 }
 
-/** The state after a crash has lost a message. Undefined if it can't. */
+/** The state after a crash or a partition has lost a message. Undefined if it can't. */
 export function lostInCrash(
   model: Model,
   state: ReferenceState,
   action: ActionOnMessage,
 ): ReferenceState | undefined {
   const queued = queuedMessageOf(model, state, action);
-  if (queued === undefined || !crashLossesOf(model, state, queued).includes(action.inCrash!))
-    return undefined;
+  if (queued === undefined) return undefined;
+  if (action.inCrash === 'cutOff') return lostInPartition(model, state, queued);
+  if (!crashLossesOf(model, state, queued).includes(action.inCrash!)) return undefined;
   const { from, to, message } = queued;
   const rest = { ...state, inFlight: state.inFlight.filter((other) => other !== queued) };
   const isReply = serverTraits(model, from)?.connection !== undefined;
@@ -100,6 +111,18 @@ export function lostInCrash(
   }
   if (isReply) return withResent(model, rest, to, { ...requestOf(message)!, to: from });
   return { ...rest, inFlight: [...rest.inFlight, newMessage(model, from, { ...message, to })] };
+}
+
+function lostInPartition(
+  model: Model,
+  state: ReferenceState,
+  queued: ReferenceMessage,
+): ReferenceState | undefined {
+  const report = networkLossReport(model, addressed(queued));
+  if (report === undefined) return undefined;
+  const { from: server, to: client } = report;
+  if (!isCut(state, client, server) && !isCut(state, server, client)) return undefined;
+  return suspecting(model, lostInNetwork(model, state, queued), client, server);
 }
 
 /** The message that tells a client that a crash has lost this request or reply, if it gets one. */

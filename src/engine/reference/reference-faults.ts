@@ -3,6 +3,7 @@ import { partitionsOf, separates, type Partition } from '../../protocol/faults.t
 import type { Model } from '../../protocol/model.ts';
 import { durablePart, emptyDisk, restartInput } from '../../protocol/role.ts';
 import { transportedCopy } from '../../protocol/values/copies.ts';
+import { isNeverLostSilently } from '../../protocol/loss-reports.ts';
 import { withResends } from './reference-crashes.ts';
 import { sessionsAt } from './reference-failures.ts';
 import { isClosing, stillOverdue, timersWhileDown } from './reference-servers.ts';
@@ -11,6 +12,7 @@ import type { LocalState } from '../statechart/local-state.ts';
 import { partitionText, type Action } from '../system/action.ts';
 import { isSpared, spendBudget } from './reference-budgets.ts';
 import {
+  addressed,
   replaced,
   type Context,
   type ReferenceMessage,
@@ -116,7 +118,11 @@ export function partitioned(
     fault.messages !== 'dropped' ||
     !separates(partition, one.from, one.to) ||
     isClosing(model, one);
-  const parted = { ...state, partition, inFlight: state.inFlight.filter(isKept) };
+  // Accurate timers already stop waiting for a message that may still be reported as lost.
+  const inFlight = state.inFlight.filter(
+    (one) => isKept(one) || isNeverLostSilently(model, addressed(one)),
+  );
+  const parted = { ...state, partition, inFlight };
   const next = state.inFlight
     .filter((queued) => !isKept(queued))
     .reduce(

@@ -18,9 +18,16 @@ import {
 import type { Action, EventData } from '../system/action.ts';
 import { listOrders } from '../system/any-order.ts';
 import { overtaking } from '../../protocol/late-requests.ts';
+import {
+  isLossReport,
+  isNeverLostSilently,
+  networkLossReport,
+  reportIndex,
+} from '../../protocol/loss-reports.ts';
 import { isClosed, isClosing } from './reference-servers.ts';
 import {
   channelOf,
+  addressed,
   isCut,
   type ReferenceMessage,
   type ReferenceModel,
@@ -52,11 +59,10 @@ export function withMessageSent(
   const drops = model.faults.partition?.messages === 'dropped';
   const isLost = isClosed(model, state, from, to);
   const noticed = isLost ? suspecting(model, state, to, from) : state;
-  if (drops && isCut(state, from, to)) {
-    return isCut(state, to, from) ? noticed : suspecting(model, noticed, from, to);
-  }
-  if (isLost) return noticed;
-  return { ...state, inFlight: [...state.inFlight, newMessage(model, from, event)] };
+  const isAcross = drops && isCut(state, from, to);
+  const next = isAcross && !isCut(state, to, from) ? suspecting(model, noticed, from, to) : noticed;
+  if (isLost || (isAcross && !isNeverLostSilently(model, { ...message, from, to }))) return next;
+  return { ...next, inFlight: [...next.inFlight, newMessage(model, from, event)] };
 }
 
 /** A message that is newly in flight. */
@@ -103,13 +109,13 @@ export function networkFault(
   if (queued === undefined || kind === 'deliver') return undefined;
   if (kind === 'reorder' && isConnection(model, queued)) return overtaken(model, state, queued);
   if (isSpared(model, kind, process)) return undefined;
-  if (isClosing(model, queued)) return undefined;
+  if (isClosing(model, queued) || isLossReport(model, addressed(queued))) return undefined;
   const { inFlight } = state;
   const rest = inFlight.filter((other) => other !== queued);
   const used = spendBudget(model, state, kind, process);
   switch (kind) {
     case 'drop':
-      return used && withLoss(model, { ...used, inFlight: rest }, action.from, process);
+      return used && withLoss(model, lostInNetwork(model, used, queued), action.from, process);
     case 'duplicate': {
       const doubled = inFlight.flatMap((one) => (one === queued ? [one, { ...one }] : [one]));
       return used && { ...used, inFlight: doubled };
@@ -120,6 +126,25 @@ export function networkFault(
       return used && { ...used, inFlight: [queued, ...rest] };
     }
   }
+}
+
+/** The state without a message, and with the report of its loss if its client gets one. */
+export function lostInNetwork(
+  model: Model,
+  state: ReferenceState,
+  queued: ReferenceMessage,
+): ReferenceState {
+  const rest = state.inFlight.filter((other) => other !== queued);
+  const report = networkLossReport(model, addressed(queued));
+  if (report === undefined || isClosed(model, state, report.from, report.to))
+    return { ...state, inFlight: rest };
+  const added = newMessage(model, report.from, { ...report });
+  const replies = queueFor(model, state, added);
+  const ahead = replies.includes(queued) ? replies.slice(0, replies.indexOf(queued)) : replies;
+  const events = ahead.map(({ message }) => message);
+  const previous = ahead[reportIndex(report, events) - 1];
+  const at = previous === undefined ? 0 : rest.indexOf(previous) + 1;
+  return { ...state, inFlight: rest.toSpliced(at, 0, added) };
 }
 
 /**
@@ -171,9 +196,8 @@ export function canArriveNext(
   const queue = queueFor(model, state, queued);
   if (queue[0] === queued) return true;
   if (!hasConcurrentCalls(model, queued)) return false;
-  const envelopeOf = ({ message, from, to }: ReferenceMessage) => ({ ...message, from, to });
   const ahead = queue.slice(0, queue.indexOf(queued));
-  return overtakesAll(model, envelopeOf(queued), ahead.map(envelopeOf));
+  return overtakesAll(model, addressed(queued), ahead.map(addressed));
 }
 
 /**

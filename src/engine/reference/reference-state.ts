@@ -174,6 +174,11 @@ export function isCut({ partition }: ReferenceState, from: string, to: string): 
   return partition !== undefined && separates(partition, from, to);
 }
 
+/** The event of a message, with its sender and its receiver. */
+export function addressed({ message, from, to }: ReferenceMessage) {
+  return { ...message, from, to };
+}
+
 /** Whether neither a stopped receiver nor a partition holds a message up. */
 export function isDeliverable(state: ReferenceState, { from, to }: ReferenceMessage): boolean {
   return awake(state, to) !== undefined && !isCut(state, from, to);

@@ -17,6 +17,7 @@ import { withRenewal } from '../system/time/heartbeats.ts';
 import { timeAfter } from '../system/time/horizon.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 import { atTime } from '../../protocol/without-clock.ts';
+import { isLossReport } from '../../protocol/loss-reports.ts';
 import { orphansAfterStep, withOrphans, withRelays } from './reference-failures.ts';
 import { withLimitsAfterStep } from './reference-heartbeats.ts';
 import {
@@ -252,7 +253,9 @@ function received(
   const { order, delivery, ignored } = networkBetween(model, { from, to });
   const queued = queuedMessageOf(model, state, action);
   const process = awake(state, to);
-  if (queued === undefined || process === undefined || isCut(state, from, to)) return undefined;
+  if (queued === undefined || process === undefined) return undefined;
+  if (isCut(state, from, to) && !isLossReport(model, { type: message.type, from }))
+    return undefined;
   if (order === 'fifo' && !canArriveNext(model, state, queued)) return undefined;
   if (isOverdue(model, process)) return undefined;
   // Check the budget first: a step costs far more, and most models have no duplicates.

@@ -42,7 +42,8 @@ export type Action =
       readonly received?: EventData;
       /**
        * Present if the crash of a ready-made server drops the message, which takes no budget. With
-       * `resent`, the client library sends the request again.
+       * `resent`, the client library sends the request again. With `cutOff`, a partition drops the
+       * message instead, and the client library reports that.
        */
       readonly inCrash?: CrashLoss;
     }
@@ -279,6 +280,7 @@ export function heardText(heard: CutStep['heard']): string {
 const crashLossTexts: Readonly<Record<CrashLoss, string>> = {
   lost: ' in the crash',
   resent: ' in the crash, and resend the request',
+  cutOff: ' in the partition',
 };
 
 function placeText(place: number | undefined): string {

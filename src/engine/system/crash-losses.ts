@@ -1,7 +1,8 @@
 /**
- * The moves and effects by which the crash of a ready-made server ends its connections: see
- * `server-crashes.ts`.
+ * The moves and effects by which a crash or the network ends the connections of a ready-made
+ * server: see `server-crashes.ts` and `loss-reports.ts`.
  */
+import { networkLossReport, reportIndex } from '../../protocol/loss-reports.ts';
 import {
   lossReport,
   lostReplies,
@@ -91,6 +92,77 @@ export function crashLossMoves(
       own: stateSlots.queueValue(slot, channel.holding(value, items.with(at, item))),
     };
   });
+}
+
+/** The moves in which a client library gives up on a message of a channel during a partition. */
+export function cutOffMoves(
+  { stateSlots, actions }: ProcessSteps,
+  queue: ChannelSlot,
+  value: number,
+): readonly Move[] {
+  const { messageTable, model, partitions } = stateSlots;
+  if (partitions.length === 0) return [];
+  const { from, to, channel } = queue;
+  const [server, client] = model.processes[from]!.server ? [from, to] : [to, from];
+  const messages = channel.items(value).map((item) => messageTable.messageOf(item));
+  return messages.flatMap((message, at) => {
+    const loss = reportedLoss(stateSlots, queue, value, at);
+    if (loss === undefined) return [];
+    const place = messages.indexOf(message) < at ? at + 1 : undefined;
+    const effects = [
+      onlyIfApart(stateSlots, client, server),
+      ...stateSlots.suspectAt(client, [server]),
+      ...loss.effects,
+    ];
+    return { own: loss.own, action: actions.lostInCrash(message, place, 'cutOff'), effects };
+  });
+}
+
+/**
+ * The channel after the network has lost its item at index `at`, and the effects that tell the
+ * client. Undefined if the client gets no report.
+ */
+export function reportedLoss(
+  stateSlots: StateSlots,
+  { slot, from, to, channel }: ChannelSlot,
+  value: number,
+  at: number,
+): Pick<Move, 'own' | 'effects'> | undefined {
+  const { messageTable, model } = stateSlots;
+  const items = channel.items(value);
+  const lost = messageTable.envelope(messageTable.messageOf(items[at]!));
+  const found = networkLossReport(model, lost);
+  if (found === undefined) return undefined;
+  const { from: server, ...report } = found;
+  const isReply = server === lost.from;
+  const item = messageTable.itemOf(messageTable.number(isReply ? from : to, report));
+  const reported = (ahead: readonly number[]) =>
+    ahead.toSpliced(reportIndex(report, eventsOf(stateSlots, ahead)), 0, item);
+  if (isReply) {
+    const after = [...reported(items.slice(0, at)), ...items.slice(at + 1)];
+    return { own: stateSlots.queueValue(slot, channel.holding(value, after)), effects: [] };
+  }
+  const { slot: replySlot, channel: replies } = stateSlots.channelFrom(to, from, 0);
+  const reporting = stateSlots.effect(`insert report ${item}`, replySlot, (other) =>
+    replies.isClosed(other)
+      ? other
+      : stateSlots.queueValue(replySlot, replies.holding(other, reported(replies.items(other)))),
+  );
+  return { own: stateSlots.queueValue(slot, channel.without(value, at)), effects: [reporting] };
+}
+
+/** An effect that only tests the state: a partition must block either direction of a connection. */
+function onlyIfApart(stateSlots: StateSlots, client: number, server: number): Effect {
+  return stateSlots.effect(
+    `only apart ${client} ${server}`,
+    stateSlots.environmentSlot,
+    (value) => {
+      const partition = stateSlots.faults.partition(value);
+      const isApart =
+        stateSlots.isCut(partition, client, server) || stateSlots.isCut(partition, server, client);
+      return isApart ? value : disabled;
+    },
+  );
 }
 
 /** The effect that tells a client of its lost request, if there is a report. */

@@ -4,12 +4,13 @@
  */
 import { canFail, faultKinds, faultKindsOn, type FaultKindOn } from '../../protocol/faults.ts';
 import { isConnection } from '../../protocol/server.ts';
+import { isLossReport, isNeverLostSilently } from '../../protocol/loss-reports.ts';
 import { suspicionsAtCut } from './accurate-timeouts.ts';
 import { sameSlots } from '../explore/transition-system.ts';
 import type { ActionTable } from './action-table.ts';
 import type { ClockMove } from './time/clock.ts';
 import { isClosingItem, overtakingMoves, reopeningEffects } from './connections.ts';
-import { crashLossMoves } from './crash-losses.ts';
+import { crashLossMoves, cutOffMoves, reportedLoss } from './crash-losses.ts';
 import type { Channel } from './network.ts';
 import type { ProcessSteps } from './process-steps.ts';
 import { disabled, type Operator } from './slot-tables.ts';
@@ -321,7 +322,10 @@ function partitionEffects(
   });
   // A channel needs to know about a partition only if messages are dropped or have a due time.
   if (!drops && model.time.delayMax === undefined) return [...processEffects, ...silences];
-  const staysInFlight = (item: number) => !(begins && drops) || isClosingItem(stateSlots, item);
+  const staysInFlight = (item: number) =>
+    !(begins && drops) ||
+    isClosingItem(stateSlots, item) ||
+    isNeverLostSilently(model, messageTable.envelope(messageTable.messageOf(item)));
   const cut = channels
     .filter(({ from, to }) => stateSlots.isCut(partition, from, to))
     .map(({ slot, channel }) =>
@@ -456,9 +460,11 @@ export class ChannelMoves {
     const { to, from } = channel;
     const { local, inbox } = stateSlots.pair(to, value);
     const now = this.#steps.table(to).local(local);
-    if (!this.#steps.isAwake(now) || now.blockedSenders.includes(from)) return [];
-    if (now.clock.isOverdue === true) return [];
-    const message = stateSlots.messageTable.messageOf(item);
+    if (!this.#steps.isAwake(now) || now.clock.isOverdue === true) return [];
+    const { messageTable, model } = stateSlots;
+    const message = messageTable.messageOf(item);
+    if (now.blockedSenders.includes(from) && !isLossReport(model, messageTable.envelope(message)))
+      return [];
     const action = actions.message('deliver', message);
     const before = [stateSlots.take(channel, item)];
     const step = { index: to, local, inbox, action, before };
@@ -480,6 +486,7 @@ export class ChannelMoves {
     stateSlots.inboxes.sizes.queueFaults += kinds.length * items.length;
     const moves: Move[] = [
       ...crashLossMoves(this.#steps, queue, value),
+      ...cutOffMoves(this.#steps, queue, value),
       ...overtakingMoves(this.#steps, queue, value),
     ];
     // Within a sequence of equal messages, a fault leaves the same queue whichever message it hits,
@@ -490,13 +497,16 @@ export class ChannelMoves {
       const place = messages.indexOf(message) < at ? at + 1 : undefined;
       if (at > 0 && items[at] !== items[at - 1]) queues = {};
       if (kinds.length === 0 || isClosingItem(stateSlots, items[at]!)) continue;
+      if (isLossReport(model, messageTable.envelope(message))) continue;
       for (const kind of kinds) {
         if (kind === 'reorder' && (at === 0 || isConnection(model, messageTable.envelope(message))))
           continue;
         const next = (queues[kind] ??= queueAfter[kind](channel, value, at));
         const action = actions.message(kind, message, place);
         const effects = (this.#faultEffects[action] ??= this.#effectsOf(kind, message, to));
-        moves.push({ own: stateSlots.queueValue(slot, next), action, effects });
+        const loss = kind === 'drop' ? reportedLoss(stateSlots, queue, value, at) : undefined;
+        if (loss) moves.push({ own: loss.own, action, effects: [...effects, ...loss.effects] });
+        else moves.push({ own: stateSlots.queueValue(slot, next), action, effects });
       }
     }
     return moves;

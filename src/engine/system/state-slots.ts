@@ -11,6 +11,7 @@ import {
   queueIndex,
   requireRequest,
 } from '../../protocol/server.ts';
+import { isNeverLostSilently } from '../../protocol/loss-reports.ts';
 import type { Pausable } from '../explore/pausable.ts';
 import type { SentMessage } from '../statechart/local-state.ts';
 import { stepperOf, type RecheckOptions, type Stepper } from '../statechart/chart-stepper.ts';
@@ -647,7 +648,10 @@ export class StateSlots {
       last !== undefined &&
       messageTable.messageOf(last) === messageTable.messageOf(item);
     const effect = this.effect(`push ${item}`, slot, (value) => {
-      const isLost = channel.isCut(value) && this.#dropsAcross;
+      const isLost =
+        channel.isCut(value) &&
+        this.#dropsAcross &&
+        !isNeverLostSilently(model, messageTable.envelope(messageTable.messageOf(item)));
       if (isLost || isRepeated(channel.items(value).at(-1))) return value;
       return this.queueValue(slot, channel.push(value, item));
     });

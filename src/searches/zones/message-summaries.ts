@@ -6,6 +6,7 @@
  *
  * Source: Gopan et al., "Numeric domains with summarized dimensions", 2004.
  */
+import { isNeverLostSilently } from '../../protocol/loss-reports.ts';
 import {
   isCut,
   type ReferenceMessage,
@@ -105,6 +106,7 @@ export class MessageSummaries {
     // message counts as a fault and could use up the budget, so that no other fault is left to end
     // a deadlock.
     if (!isLost || total !== undefined) return false;
+    if (isNeverLostSilently(this.#steps.model, { ...message, from, to })) return false;
     this.types.add(message.type);
     this.hasDropped = true;
     return true;

@@ -55,14 +55,17 @@ export async function driveRandomly(run: LiveRun, rules: RandomRules): Promise<v
 }
 
 /**
- * The probability that a step drops a message that a server's crash has put at risk. It is high
- * because the crash itself is already rare.
+ * The probability that a step drops a message that a server's crash or a partition has put at
+ * risk. It is high because the fault itself is already rare.
  */
 const crashLossShare = 0.4;
 
-function drawCrashLoss({ offers, processes }: LiveRun, { fraction }: RandomRules) {
-  if (!processes.some(({ instance, declaration }) => !instance && declaration.server))
-    return undefined;
+function drawCrashLoss({ offers, processes, network }: LiveRun, { fraction }: RandomRules) {
+  const isAtRisk = processes.some(
+    ({ instance, declaration: { server } }) =>
+      server && (!instance || network.partition !== undefined),
+  );
+  if (!isAtRisk) return undefined;
   const losses = offers.list('drop').filter(({ inCrash }) => inCrash !== undefined);
   if (losses.length === 0 || fraction() >= crashLossShare) return undefined;
   return { kind: 'drop', offer: losses[Math.floor(fraction() * losses.length)]! } as const;

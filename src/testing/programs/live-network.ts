@@ -4,7 +4,7 @@ import { FaultlineError } from '../../base/errors.ts';
 import { separates, type Partition } from '../../protocol/faults.ts';
 import { overtaking } from '../../protocol/late-requests.ts';
 import type { Model } from '../../protocol/model.ts';
-import type { ProcessId } from '../../protocol/role.ts';
+import type { Envelope, ProcessId } from '../../protocol/role.ts';
 import {
   lossReport,
   lostReplies,
@@ -25,6 +25,12 @@ import {
   serversOf,
   serverTraits,
 } from '../../protocol/server.ts';
+import {
+  isLossReport,
+  isNeverLostSilently,
+  networkLossReport,
+  reportIndex,
+} from '../../protocol/loss-reports.ts';
 import { routeDatagram, type BoundEndpoint, type Endpoint } from './datagrams.ts';
 import type { Packet } from './instance.ts';
 import type { LiveProcess, LiveRun } from './live-run.ts';
@@ -187,6 +193,17 @@ export class LiveNetwork {
       this.#resend(this.#run.findProcess(from), server, { kind: 'message', type: body.type, body });
   }
 
+  /** The messages that a client library can report as lost, because of the partition. */
+  listPartitionLosses(): readonly LostInCrash[] {
+    if (this.partition === undefined) return [];
+    return this.inFlight.flatMap((message) => {
+      const { from, process: to } = message;
+      const isApart = this.isCut(from, to) || this.isCut(to, from);
+      const isReported = isApart && networkLossReport(this.#model, addressedEventOf(message));
+      return isReported ? { message, loss: 'cutOff' as const } : [];
+    });
+  }
+
   /** The messages that can be lost because a server is down. */
   listCrashLosses(): readonly LostInCrash[] {
     const mayRestart = this.#model.faults.crash?.restart === true;
@@ -220,10 +237,11 @@ export class LiveNetwork {
   }
 
   /**
-   * Applies a loss from {@link listCrashLosses}: drops the message, and retries the request if the
-   * client would.
+   * Applies a loss from {@link listCrashLosses} or {@link listPartitionLosses}: drops the message,
+   * and retries the request if the client would.
    */
   loseInCrash({ message, loss }: LostInCrash): void {
+    if (loss === 'cutOff') return this.#loseInNetwork(message);
     const report = loss === 'lost' ? this.#reportOf(message) : undefined;
     // The report of a lost reply takes that reply's place in the queue.
     const at = message.request ? this.inFlight.indexOf(message) : this.inFlight.length;
@@ -247,6 +265,24 @@ export class LiveNetwork {
     return this.#makeMessage(server, client, { kind: 'message', type: body.type, body });
   }
 
+  /** Removes a message, and reports its loss if its client gets such reports. */
+  #loseInNetwork(message: LiveMessage): void {
+    const report = networkLossReport(this.#model, addressedEventOf(message));
+    if (report !== undefined) this.#insertReport(report, message);
+    this.#remove(message);
+  }
+
+  #insertReport({ from, to, ...body }: Envelope, lost: LiveMessage): void {
+    const server = this.#run.findProcess(from);
+    const client = this.#run.findProcess(to);
+    if (this.#isClosing(client, server)) return;
+    const report = this.#makeMessage(server, client, { kind: 'message', type: body.type, body });
+    const replies = this.inFlight.filter(({ channel }) => channel === report.channel);
+    const ahead = replies.includes(lost) ? replies.slice(0, replies.indexOf(lost)) : replies;
+    const previous = ahead[reportIndex(body, ahead.map(addressedEventOf)) - 1];
+    this.inFlight.splice(previous ? this.inFlight.indexOf(previous) + 1 : 0, 0, report);
+  }
+
   #resend(client: LiveProcess, server: LiveProcess, packet: Packet): void {
     const message = this.#makeMessage(client, server, packet);
     const queue = this.inFlight.filter(({ channel }) => channel === message.channel);
@@ -263,6 +299,7 @@ export class LiveNetwork {
 
   /** Whether a fault can affect a message. */
   mayFail(message: LiveMessage): boolean {
+    if (isLossReport(this.#model, message)) return false;
     return message.packet.kind !== 'notice' && !this.#closes(message);
   }
 
@@ -316,7 +353,8 @@ export class LiveNetwork {
         seen[channel] = before | own;
         if ((before & own) !== 0 && !this.#isConcurrentCall(message)) return false;
       }
-      return kind === 'notice' || !(this.#areCut[channel] ??= this.isCut(from, receiver.id));
+      const isCut = (this.#areCut[channel] ??= this.isCut(from, receiver.id));
+      return !isCut || kind === 'notice' || isLossReport(this.#model, message);
     });
   }
 
@@ -342,7 +380,9 @@ export class LiveNetwork {
 
   #isDropped(message: LiveMessage): boolean {
     const drops = this.#model.faults.partition?.messages === 'dropped';
-    return drops && this.mayFail(message) && this.isCut(message.from, message.process);
+    if (!drops || !this.mayFail(message) || !this.isCut(message.from, message.process))
+      return false;
+    return !isNeverLostSilently(this.#model, addressedEventOf(message));
   }
 
   /** Removes a message that is delivered. */
@@ -355,7 +395,7 @@ export class LiveNetwork {
 
   /** Drops a message. If the network has connections, this also breaks the message's connection. */
   drop(message: LiveMessage): void {
-    this.#remove(message);
+    this.#loseInNetwork(message);
     const sender = this.#run.findProcess(message.from);
     this.#close(sender, message.receiver);
     this.#close(message.receiver, sender);
@@ -456,6 +496,17 @@ function isOverdue({ declaration, output, clockMs }: LiveProcess): boolean {
 }
 
 /** Converts a message to the event that the chart of a ready-made server receives. */
+/** A message as the checker has it: with its sender, its receiver, and the request of a reply. */
+function addressedEventOf(message: LiveMessage): Envelope {
+  const { from, process: to, request } = message;
+  return {
+    ...eventOf(message),
+    ...(request && { [requestField]: packetEvent(request) }),
+    from,
+    to,
+  };
+}
+
 function eventOf({ packet }: LiveMessage) {
   return { ...packetEvent(packet), type: findMessageType(packet.body) ?? packet.type };
 }

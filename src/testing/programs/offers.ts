@@ -134,7 +134,10 @@ export class LiveOffers implements Offers<LiveOffer> {
       case 'drop':
         return [
           ...this.#findMessages(kind),
-          ...network.listCrashLosses().map((inCrash) => ({ ...inCrash.message, inCrash })),
+          ...[...network.listCrashLosses(), ...network.listPartitionLosses()].map((inCrash) => ({
+            ...inCrash.message,
+            inCrash,
+          })),
         ];
       case 'duplicate':
         return this.#findMessages(kind);

@@ -69,6 +69,7 @@ export function withEarlierServers({ protocol, processes, faults }: Model): read
   const mayStop = mayCrash || limitOf(faults.pause) > 0;
   const differs = (process: ProcessDeclaration, version: ServerVersion) => {
     const { server } = process;
+    if (version === 'beforeUncertainSessions') return server?.withoutIdealizations !== undefined;
     if (version === 'beforeLateRequests') return followsServerRules(process);
     if (version === 'beforeCrashes') return mayStop && followsServerRules(process);
     return version === 'beforeRestarts' ? server && mayCrash : server?.earlier?.[version];

@@ -156,10 +156,9 @@ function modelFor(protocol: Protocol, file: TraceFile): Model {
   const { mutation, network, faults, time = untimed, ticksPerError } = file;
   const parameters = { ...legacyValues(protocol.parameters), ...file.parameters };
   const plain = modelOf(withRoomFor(protocol, parameters), { parameters, mutation });
-  // The chart of a ready-made server depends on which processes can crash, which an option may have
-  // changed.
+  // The chart of a ready-made server depends on the faults, which an option may have changed.
   const model = plain.processes.some(({ server }) => server)
-    ? withServersUnder(plain, faults)
+    ? withServersUnder(plain, network, faults)
     : plain;
   const roles = Object.keys(protocol.rolesFor(model.parameters));
   // The limit on delayMax protects searches. In a trace with fine ticks, delayMax may be far

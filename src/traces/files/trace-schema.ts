@@ -158,8 +158,8 @@ const action = z
       kind: z.enum(['deliver', ...faultKindsOn('message')]),
       ...delivery,
       inCrash: described(
-        z.exactOptional(z.enum(['lost', 'resent'])),
-        'Present if the crash of a server drops the message. With "resent", its request is sent again.',
+        z.exactOptional(z.enum(['lost', 'resent', 'cutOff'])),
+        'Present if the crash of a server drops the message. With "resent", its request is sent again. With "cutOff", a partition drops it instead, and the client is notified.',
       ),
     }),
     timeout,

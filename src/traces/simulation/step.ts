@@ -17,6 +17,7 @@ import {
 } from '../../protocol/valid-look.ts';
 import type { View } from '../../protocol/view.ts';
 import { deliversDuplicate } from '../../protocol/server.ts';
+import { isNeverLostSilently } from '../../protocol/loss-reports.ts';
 import type { Action } from '../../engine/system/action.ts';
 import type { StateRecord } from '../../engine/system/state-record.ts';
 import {
@@ -309,7 +310,9 @@ export class Step {
     const { action, changes } = this.taken;
     if (action.kind === 'partition') return messagesIn(changes, 'gone');
     if (!this.#dropsMessages || !('process' in action)) return [];
-    return (this.#cutOff ??= across(partition, inFlightIfHeld(this, this.before.#again)));
+    return (this.#cutOff ??= across(partition, inFlightIfHeld(this, this.before.#again)).filter(
+      (message) => !isNeverLostSilently(this.model, message),
+    ));
   }
 
   get #dropsMessages(): boolean {
