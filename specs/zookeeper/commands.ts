@@ -8,10 +8,13 @@ import { directoryText, isSame, znodeText, type Session, type Watch, type Znode 
  * @param replies - The messages that the step sends to the client, if it executes a request.
  */
 export function zooKeeperCommand(
-  message: api.Request | api.Answer | { readonly type: 'connectionLoss'; request: api.Request },
+  message: api.Request | api.Answer | { readonly type: 'connectionLoss' | 'pendingWrite'; request: api.Request },
   replies: readonly api.Answer[],
 ): string {
-  if (message.type === 'connectionLoss') return `connectionLoss of ${commandFor(message.request)}`;
+  if ('request' in message) {
+    const what = message.type === 'connectionLoss' ? 'connectionLoss of' : 'pending';
+    return `${what} ${commandFor(message.request)}`;
+  }
   const outcome = replies.map(outcomeText).findLast((text) => text !== undefined);
   const text = outcome === undefined ? commandFor(message) : `${commandFor(message)}: ${outcome}`;
   return [message, ...replies].some((one) => 'stale' in one) ? `${text} (stale)` : text;

@@ -15,6 +15,7 @@ import {
   type EventObject,
 } from 'xstate';
 import type * as api from './messages.ts';
+import { commitSentence, commitsIn, withProposals } from './proposals.ts';
 import { deletionsAtEnd, isOpen, withWatchOf } from './service.ts';
 import {
   childrenIn,
@@ -77,10 +78,11 @@ interface Outcome {
  * it, so a follower can lag for any finite time.
  */
 export function laggingRole(own: Role, deposedLeader: boolean): Partial<Role> {
-  const { chart, stimuliOf, chooseStimuli } = role(withLag(own.chart, deposedLeader), {
+  const lagging = withProposals(withLag(own.chart, deposedLeader), deposedLeader);
+  const { chart, stimuliOf, chooseStimuli } = role(lagging, {
     stimuli: ({ context }) => {
       const tree = { ...emptyTree, ...context };
-      return [...catchUpsIn(tree), ...shufflesIn(tree)];
+      return [...catchUpsIn(tree), ...shufflesIn(tree), ...commitsIn(tree)];
     },
   });
   return {
@@ -89,7 +91,7 @@ export function laggingRole(own: Role, deposedLeader: boolean): Partial<Role> {
     chooseStimuli,
     inputsOf: (process) => own.inputsOf(process).map((input) => withNoneLingering(input)),
     durable: [...own.durable, 'lingering'],
-    failures: [...(own.failures ?? []), 'catchUp', 'shuffle'],
+    failures: [...(own.failures ?? []), 'catchUp', 'shuffle', 'commit'],
     actors: { ...own.actors, replication: { done: [undefined], error: [] } },
     ghostFields: [...(own.ghostFields ?? []), 'stale'],
     ...(own.server && {
@@ -110,6 +112,7 @@ const sentences = {
   catchUp: ({ event }: Step<CatchUp>) =>
     `the follower of session ${event.session} applies a transaction`,
   shuffle: ({ event }: Step<Shuffle>) => `the nodes of session ${event.session} change their order`,
+  commit: commitSentence,
 };
 
 function withLag(chart: AnyStateMachine, deposedLeader: boolean): AnyStateMachine {
@@ -280,7 +283,7 @@ const answerRefusal = action<EventObject & api.InSession, object>(({ enqueue }, 
  */
 const notifyWatchers = applying<EventObject & api.InSession, readonly Change[]>(
   ({ context, event }, changes) => {
-    const writers = event.type === 'expire' ? [] : [event.session];
+    const writers = event.type === 'expire' || event.type === 'commit' ? [] : [event.session];
     if (changes.length === 0) return afterAll(context, writers);
     const endsSession = event.type === 'close' || event.type === 'expire';
     const transaction = {

@@ -6,6 +6,7 @@ import { treeChangeTexts, zooKeeperCommand } from './commands.ts';
 import type * as api from './messages.ts';
 import { endingConnection } from './crashes.ts';
 import { laggingRole } from './lag.ts';
+import { writeTypes } from './proposals.ts';
 import { withRestartingClients } from './restarts.ts';
 import {
   droppingChildWatches,
@@ -39,8 +40,8 @@ export interface EnsembleOptions<Value = string> {
   readonly sessionTimeoutMs?: number | Readonly<Record<ProcessId, number>>;
   /**
    * The least and the greatest timeout that the server grants to `open`, as `minSessionTimeout` and
-   * `maxSessionTimeout` set them. By default, 4,000 and 40,000, widened to include
-   * `sessionTimeoutMs`.
+   * `maxSessionTimeout` set them. By default, 4,000 and 40,000, widened to include a
+   * `sessionTimeoutMs` that you set.
    */
   readonly timeoutLimitsMs?: {
     /** The least timeout, in milliseconds. */
@@ -53,6 +54,11 @@ export interface EnsembleOptions<Value = string> {
    * by default.
    */
   readonly heartbeatMs?: number;
+  /**
+   * How much later than its timeout a session can expire, in milliseconds. That is the server's
+   * `tickTime`: by default 2,000, or half of a timeout below 4,000.
+   */
+  readonly expiryLagMs?: number;
   /** How many sessions are opened at most, including those at the start. By default, any number. */
   readonly sessionsMax?: number;
   /**
@@ -63,7 +69,7 @@ export interface EnsembleOptions<Value = string> {
   /**
    * Whether a session's server can lag behind the leader, as it can by default. If not, there are
    * fewer states, and you assume that every read is current, that a write fires all its watches at
-   * once, and that a session's ephemeral nodes are deleted from the oldest.
+   * once and never commits after `connectionLoss`, and that a session's ephemeral nodes are deleted from the oldest.
    */
   readonly staleReads?: boolean;
   /**
@@ -124,7 +130,7 @@ export function ensemble(options: EnsembleOptions): Role {
   return asServer(declared, {
     isOrdered: ordered,
     ...(staleReads && { withLag: (own) => laggingRole(own, deposedLeader) }),
-    withoutIdealizations: ({ inputsOf }, tickMs) => ({
+    withoutIdealizations: ({ inputsOf }, { tick: tickMs = 1 }) => ({
       inputsOf: (process) =>
         inputsOf(process).map((input) => Object.assign(realisticInput(options, tickMs), input)),
     }),
@@ -132,12 +138,17 @@ export function ensemble(options: EnsembleOptions): Role {
       chart: withRestartingClients(own.chart),
       durable: [...own.durable, 'detached'],
     }),
+    expiryLagMs: (timeoutMs) => options.expiryLagMs ?? Math.min(2000, timeoutMs / 2),
     renewedBy: ({ session }: Partial<api.InSession>) => `session ${session}`,
     lateRequests: {
-      types: ['create', 'delete', 'setData', 'multi', 'close'],
+      types: [...writeTypes, 'close'],
       events: endingConnection.watchEvents,
     },
-    connection: { ...endingConnection, repeatsRequests: options.resends ?? false },
+    connection: {
+      ...endingConnection,
+      repeatsRequests: options.resends ?? false,
+      ...(staleReads && { pendingTypes: writeTypes }),
+    },
     requests: requestShapes(versions),
     messageText: zooKeeperCommand,
     changeTexts: treeChangeTexts,
@@ -152,7 +163,7 @@ export function ensemble(options: EnsembleOptions): Role {
 /** The input that makes the service skip zxids, limit timeouts, and delete nodes in any order. */
 function realisticInput(options: EnsembleOptions, tickMs: number): Partial<Tree> {
   return {
-    skipsAfter: inputFor(options).zxid ?? 0,
+    zxidStep: 1,
     timeoutLimitsMs: options.timeoutLimitsMs ?? defaultLimits(options, tickMs),
     ...(options.staleReads !== false && { closesInAnyOrder: true }),
   };
@@ -295,6 +306,7 @@ const optionsShape = shape.refined(
     sessionTimeoutMs: optional(shape.either(whole(1), shape.dictionary(whole(1)))),
     timeoutLimitsMs: optional(record({ min: whole(1), max: whole(1) })),
     heartbeatMs: optional(whole(0)),
+    expiryLagMs: optional(whole(0)),
     sessionsMax: optional(whole(0)),
     shuffled: optional(flag),
     staleReads: optional(flag),

@@ -16,16 +16,17 @@ import {
   isSame,
   missedEvent,
   newPath,
-  nextZxid,
   nodeAt,
   parsePath,
   refusalFor,
   statAt,
   withAwaited,
   withData,
+  withNextZxid,
   withNode,
   withoutNodes,
   withWatch,
+  withZxidGap,
   znodeText,
 } from './tree.ts';
 import type { Change, Session, Tree } from './tree.ts';
@@ -140,8 +141,7 @@ const expiryOf = ({ id, timeoutMs }: Session) =>
  *
  * Source: Hunt, Konar, Junqueira & Reed 2010, §2; Apache ZooKeeper 2022, "Programmer's Guide".
  * Differs: a client is notified that its session has expired as soon as it can be reached, without
- * having to ask. A refused write gets no zxid, so that a client that retries forever has finitely
- * many states.
+ * having to ask. Unless the input has `zxidStep`, a refused write gets no zxid.
  * Left out: access control, containers, nodes with a TTL, and persistent watches. `lag.ts` adds
  * servers that lag behind.
  */
@@ -178,7 +178,7 @@ export const service = setup({
     openSession: assign(({ context }, { from, timeoutMs }: Received<api.Open>) => {
       const session = newSession(context, from, timeoutMs);
       const sessions = [...context.sessions, session];
-      return { zxid: nextZxid(context), sessions, opened: session.id };
+      return { ...withNextZxid(context), sessions, opened: session.id };
     }),
     endSession: assign(({ context }, { session }: api.InSession) => ({
       ...withoutNodes(context, ephemeralsOf(context, session)),
@@ -217,6 +217,8 @@ export const service = setup({
     answerRefusal: enqueueActions(({ context, enqueue }, asked: Write) => {
       const refusal = refusalFor(context, asked);
       if (refusal !== undefined) enqueue.emit({ ...refusal, to: asked.from });
+      const gap = withZxidGap(context);
+      if (gap !== undefined) enqueue.assign(gap);
     }),
     answerMulti: reply(({ context }, asked: api.Multi) => afterMulti(context, asked).answer),
     answerNoDirectory: reply((_, { directory }: api.GetChildren) => {
@@ -258,6 +260,7 @@ export const service = setup({
     watches: [],
     ...given,
     ...recovered,
+    ...(recovered && withZxidGap(given)),
   }),
   entry: 'startTimers',
   initial: 'serving',

@@ -45,6 +45,11 @@ export interface Session {
    * there are none.
    */
   readonly backlog?: readonly Transaction[];
+  /**
+   * The writes that can still commit although the client has got `connectionLoss`, from the oldest.
+   * Absent if there are none.
+   */
+  readonly proposals?: readonly (api.Create | api.Delete | api.SetData | api.Multi)[];
 }
 
 /** A transaction that has changed nodes. */
@@ -87,8 +92,8 @@ export interface Tree<Value = string> {
   readonly sessionTimeoutMs?: number;
   /** The range of the timeouts that `open` grants. Absent if it grants any. */
   readonly timeoutLimitsMs?: { readonly min: number; readonly max: number };
-  /** The zxid after which each transaction skips a number. Absent if zxids are consecutive. */
-  readonly skipsAfter?: number;
+  /** How much greater the next transaction's ID is. Absent if zxids are always consecutive. */
+  readonly zxidStep?: 1 | 2;
   /** Present if a session that is closed hears of the deletion of its own nodes in any order. */
   readonly closesInAnyOrder?: true;
 }
@@ -120,12 +125,17 @@ export function firstOf(epoch: number): number {
   return epoch * 2 ** 32;
 }
 
+/** The counters after one more transaction. */
+export function withNextZxid({ zxid, zxidStep }: Tree): Pick<Tree, 'zxid' | 'zxidStep'> {
+  return { zxid: zxid + (zxidStep ?? 1), ...(zxidStep && { zxidStep: 1 }) };
+}
+
 /**
- * The ID of the next transaction. A real server also spends zxids on refused writes and on other
- * applications. One skipped number stands for all of them, because a choice would add states.
+ * Makes the next transaction skip a zxid, as after a refused write or a new leader. One skipped
+ * number stands for all of them, so that a client that retries forever has finitely many states.
  */
-export function nextZxid({ zxid, skipsAfter }: Tree): number {
-  return zxid + (skipsAfter === undefined ? 1 : 2);
+export function withZxidGap({ zxidStep }: Partial<Tree>): Partial<Tree> | undefined {
+  return zxidStep && { zxidStep: 2 };
 }
 
 /** The nodes of a directory, in the order of creation. */
@@ -154,17 +164,17 @@ export function counterFor({ creates }: Tree, directory: string) {
 /** Adds a node. */
 export function withNode(tree: Tree, request: api.Create): Partial<Tree> {
   const { directory, ephemeral, session } = request;
-  const zxid = nextZxid(tree);
+  const next = withNextZxid(tree);
   const node: Znode = {
     path: newPath(tree, request),
     data: dataIn(request),
-    czxid: zxid,
-    mzxid: zxid,
+    czxid: next.zxid,
+    mzxid: next.zxid,
     ephemeralOwner: ephemeral ? session : null,
     ...(tree.hasVersions && { version: 0 }),
   };
   const [key, count] = counterFor(tree, directory) ?? [directory, 0];
-  return { zxid, nodes: [...tree.nodes, node], creates: { ...tree.creates, [key]: count + 1 } };
+  return { ...next, nodes: [...tree.nodes, node], creates: { ...tree.creates, [key]: count + 1 } };
 }
 
 /** A file without types may leave the data out. */
@@ -180,7 +190,7 @@ export function withoutNodes(tree: Tree, paths: readonly api.Path[]): Partial<Tr
   const isLeft = (path: api.Path) => !paths.some((gone) => isSame(gone, path));
   const creates = Object.entries(tree.creates).filter(([key]) => isLeft(parsePath(key)));
   return {
-    zxid: nextZxid(tree),
+    ...withNextZxid(tree),
     nodes: tree.nodes.filter(({ path }) => isLeft(path)),
     creates: Object.fromEntries(creates),
   };
@@ -188,15 +198,15 @@ export function withoutNodes(tree: Tree, paths: readonly api.Path[]): Partial<Tr
 
 /** Sets the data of a node. */
 export function withData(tree: Tree, request: Omit<api.SetData, 'session'>): Partial<Tree> {
-  const zxid = nextZxid(tree);
+  const next = withNextZxid(tree);
   const written = (node: Znode) => ({
     ...node,
     data: dataIn(request),
-    mzxid: zxid,
+    mzxid: next.zxid,
     ...(node.version !== undefined && { version: node.version + 1 }),
   });
   return {
-    zxid,
+    ...next,
     nodes: tree.nodes.map((node) => (isSame(node.path, request.path) ? written(node) : node)),
   };
 }
@@ -241,15 +251,18 @@ export function afterMulti(
   readonly changes: readonly Change[];
   readonly answer: api.MultiDone | api.MultiFailed;
 } {
-  const zxid = nextZxid(before);
+  let tree = { ...before, ...withNextZxid(before) };
+  const { zxid } = tree;
   const changes: Change[] = [];
   const results: api.MultiDone['results'][number][] = [];
-  let tree = before;
   for (const [index, operation] of operations.entries()) {
     const error = refusalFor(tree, operation)?.type;
     if (error !== undefined) {
-      return { tree: before, changes: [], answer: { type: 'multiFailed', index, error } };
+      const answer = { type: 'multiFailed', index, error } as const;
+      return { tree: { ...before, ...withZxidGap(before) }, changes: [], answer };
     }
+    // All operations get the same zxid.
+    tree = { ...tree, zxid: zxid - 1 };
     const path = operation.type === 'create' ? newPath(tree, operation) : operation.path;
     switch (operation.type) {
       case 'create':
@@ -270,8 +283,6 @@ export function afterMulti(
       case 'check':
         results.push({ type: 'checked', path });
     }
-    // All operations get the same zxid.
-    tree = { ...tree, zxid: before.zxid };
   }
   return { tree: { ...tree, zxid }, changes, answer: { type: 'multiDone', results } };
 }
@@ -306,9 +317,7 @@ export function missedEvent(tree: Tree, asked: api.SetWatch): api.WatchEvent | u
   const { existed = !wasAwaited } = asked;
   if (!existed) return node && { type: 'nodeCreated', path };
   if (node === undefined) return { type: 'nodeDeleted', path };
-  // A real server need not skip a number, so a watch from `zxid + 1` can miss the next change.
-  const seen = zxid >= (tree.skipsAfter ?? Infinity) ? zxid + 1 : zxid;
-  return node.mzxid > seen ? { type: 'nodeDataChanged', path } : undefined;
+  return node.mzxid > zxid ? { type: 'nodeDataChanged', path } : undefined;
 }
 
 /**

@@ -4,11 +4,13 @@
  *
  * The fault `loss` replaces such a message with its report. A partition holds the message, even if
  * it drops others, and the library can give up on it in a step of its own. A report arises at the
- * client, so no fault of the network affects it.
+ * client, so no fault of the network affects it. Neither does `delayMax`, because the library may
+ * only notice the loss by its own timeout.
  */
 import type { Model } from './model.ts';
+import { isAlike } from './plain-data.ts';
 import type { Envelope, ProcessId } from './role.ts';
-import { lossReport, requestOf, type ConnectionTraits, type TypedEvent } from './server-crashes.ts';
+import { lossReport, pendingWrite, requestOf, type ConnectionTraits, type TypedEvent } from './server-crashes.ts';
 import { serverTraits } from './server.ts';
 
 type Wiring = Pick<Model, 'network' | 'processes'>;
@@ -23,6 +25,25 @@ export function networkLossReport(model: Wiring, message: Envelope): Envelope | 
   const receiver = model.processes.find(({ id }) => id === client)!;
   const report = lossReport(connection, receiver, isReply ? requestOf(message) : message);
   return report && { ...report, from: server };
+}
+
+/**
+ * The message that takes the place of a lost request, if the server may have begun to run that
+ * request. Equal ones count as one, so that a client that retries forever has finitely many states.
+ *
+ * @param queue - The messages of the request's queue.
+ */
+export function remainderOf(
+  model: Wiring,
+  lost: Envelope,
+  queue: readonly (TypedEvent & { readonly request?: unknown })[],
+): (TypedEvent & { readonly to: ProcessId }) | undefined {
+  const { from: _from, to, ...request } = lost;
+  const isPending = reportingConnection(model, to)?.pendingTypes?.includes(lost.type) === true;
+  if (!isPending || networkLossReport(model, lost) === undefined) return undefined;
+  const remainder = { type: pendingWrite, to, request };
+  const isKnown = queue.some((one) => one.type === pendingWrite && isAlike(one.request, request));
+  return isKnown ? undefined : remainder;
 }
 
 /** Whether a message is a report, which passes a partition, and is never lost or duplicated. */

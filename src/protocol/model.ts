@@ -385,14 +385,14 @@ function startsOf(
 }
 
 /**
- * A copy of a model whose ready-made servers are built for the given network and faults instead
- * of the model's own. @internal
+ * A copy of a model whose ready-made servers are built for the given network, faults and kind
+ * of timeouts instead of the model's own. @internal
  */
-export function withServersUnder(model: Model, network: Network, faults: Faults): Model {
-  const { protocol, parameters, time } = model;
+export function withServersUnder(model: Model, { network, faults, time }: Pick<Model, 'network' | 'faults' | 'time'>): Model {
+  const { protocol, parameters } = model;
   const mutation = model.mutation === undefined ? undefined : protocol.mutations[model.mutation];
   const roles = rolesForModel(protocol, parameters);
-  const environment = { network, faults, time, tickMs: time.tick ?? 1 };
+  const environment = { network, faults, time, tickMs: model.time.tick ?? 1 };
   const processes = Object.keys(roles).flatMap((name) =>
     processesOf(name, roleUnder(environment, name, roles), mutation),
   );

@@ -49,6 +49,11 @@ export interface ConnectionTraits {
   readonly lossEvent?: string | undefined;
   /** Whether the library also reports what the network loses: see `loss-reports.ts`. */
   readonly reportsNetworkLosses?: boolean;
+  /**
+   * The types of the requests that can still take effect after the report of their loss. The server
+   * gets such a request as a {@link pendingWrite}.
+   */
+  readonly pendingTypes?: readonly string[];
 }
 
 /** A message or another event, of which the rules for server crashes read only the type. */
@@ -59,6 +64,9 @@ export type Resend = EventObject & { readonly from: ProcessId };
 
 /** The type of the request in which a client library registers all its watches again. */
 export const restoreWatches = 'restoreWatches';
+
+/** The type of the message that holds a `request` whose client has given up on it. */
+export const pendingWrite = 'pendingWrite';
 
 /**
  * The field in which a reply holds its request, if the server has {@link ConnectionTraits}. Labels
@@ -136,7 +144,8 @@ export function lossReport(
 ): (EventObject & { readonly to: ProcessId; readonly request: EventObject }) | undefined {
   if (type === undefined || lost === undefined || !client.chart.events.includes(type))
     return undefined;
-  if (lost.type === restoreWatches || 'fromEarlierLife' in lost) return undefined;
+  if (lost.type === restoreWatches || lost.type === pendingWrite || 'fromEarlierLife' in lost)
+    return undefined;
   const { from: _from, to: _to, ...request } = lost as Envelope;
   return { type, to: client.id, request };
 }

@@ -63,9 +63,9 @@ export interface ServerTraits {
    * Changes the role so that it promises no more than a real server, such as consecutive numbers.
    * Older traces, `faultline run` and its logs keep these promises.
    *
-   * @param tickMs - The tick that the protocol declares.
+   * @param time - The model's time, with a tick that is no finer than the declared one.
    */
-  readonly withoutIdealizations?: ((role: Role, tickMs: number) => Partial<Role>) | undefined;
+  readonly withoutIdealizations?: ((role: Role, time: Time) => Partial<Role>) | undefined;
   /** Changes the role in a timed model, so that its failovers take time. */
   readonly withOutages?: ((role: Role) => Partial<Role>) | undefined;
   /** Changes the role if a client can crash, so that the server can notice the closed socket. */
@@ -89,6 +89,8 @@ export interface ServerTraits {
    * an overdue key.
    */
   readonly expiresOnRequest?: ((timer: string) => boolean) | undefined;
+  /** How much later than its delay the timer of a session can fire, in milliseconds. */
+  readonly expiryLagMs?: (sessionMs: number) => number;
   /** The ID of the timer of a session that a request renews, as a heartbeat would. */
   readonly renewedBy?: (request: never) => string;
   /**
@@ -155,7 +157,8 @@ export interface ServerTraits {
  * An earlier version of the ready-made servers. From the newest, these are the versions before:
  *
  * - a session could belong to either life of a client, heartbeats could be lost, accurate timers
- *   noticed a failover, zxids had gaps, timeouts had limits, and losses were reported
+ *   noticed a failover, zxids had gaps, timeouts had limits, expiries came late, and the network's
+ *   losses were reported
  * - a failover took time, a dead client's pop could end, and clients heard of lost connections
  * - replicas and watches could lag, calls could overtake each other, and ties came in any order
  * - requests could run late, and heartbeats had an interval
@@ -283,7 +286,7 @@ export function deadClientOf(
 
 /** The clients whose replies are lost in this context of a process: see `ServerTraits`. */
 export function unansweredClientsOf(
-  { server, rules }: { readonly server?: ServerTraits; readonly rules?: Role['rules'] },
+  { server, rules }: { readonly server?: ServerTraits; readonly rules?: ServerVersion },
   context: unknown,
 ): readonly ProcessId[] {
   return rules === undefined ? (server?.unansweredIn?.(context as never) ?? []) : [];

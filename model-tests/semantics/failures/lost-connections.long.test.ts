@@ -278,6 +278,25 @@ describe('A client of ZooKeeper gets connectionLoss', () => {
   const syncing = (on: object) =>
     chartOf({ syncing: { entry: ask({ type: 'sync' }), on: { synced: 'done', ...on } } });
 
+  /** After a lost `create`, the client trusts that a node which it doesn't find will never exist. */
+  const looking = (barriers: readonly EventData[]) => {
+    const exists = ask({ type: 'exists', path });
+    const first = barriers.length > 0 ? 'syncing' : 'looking';
+    return chartOf({
+      creating: { entry: create, on: { created: 'done', connectionLoss: first } },
+      syncing: { entry: barriers.map(ask), on: { synced: 'looking' } },
+      looking: { entry: exists, on: { noNode: 'sure', '*': 'done' } },
+      sure: { entry: exists, on: { stat: 'wrong' } },
+    });
+  };
+
+  it('in a crash, for a write that commits after the next read', async () => {
+    const under = (client: object, time?: Time) => withClient(server, client, restartOf('server'), time);
+    await expectNewBug(under(looking([])), 'beforeUncertainSessions');
+    expect(verdictOfZones(under(looking([]), timed))).toBe('violated');
+    expect(await verdictOn(under(looking([{ type: 'sync' }])))).toBe('holds');
+  });
+
   it('for a lost reply, so a retry can find its own node', async () => {
     await expectNewBug(withClient(server, candidate('wrong'), restartOf('server')));
     const inTime = withClient(server, candidate('wrong'), restartOf('server'), timed);
@@ -346,6 +365,12 @@ describe('A client of ZooKeeper gets connectionLoss', () => {
       expect([checkSync(old).verdict, await verdictOn(protocol)]).toEqual(['holds', 'violated']);
     });
 
+    it('for a write that commits after the next read, but not after a sync', async () => {
+      const old = withServerVersion(under(looking([])), 'beforeUncertainSessions');
+      expect([checkSync(old).verdict, await verdictOn(under(looking([])))]).toEqual(['holds', 'violated']);
+      expect(await verdictOn(under(looking([{ type: 'sync' }])))).toBe('holds');
+    });
+
     it('never together with the reply', async () => {
       expect(await verdictOn(under(once, { timeouts: 'accurate' }))).toBe('holds');
     });
@@ -378,6 +403,19 @@ describe('A client of ZooKeeper gets connectionLoss', () => {
       verdictOnFinishing(server, syncing(on), { loss }, { timeouts: 'accurate' });
     expect(verdictWith({})).toBe('violated');
     expect(verdictWith({ connectionLoss: { target: 'syncing', reenter: true } })).toBe('holds');
+  });
+
+  it.each([
+    ['loss', lossy],
+    ['a crash', (client: object, time: Time) => withClient(server, client, restartOf('server'), time)],
+  ])('at no certain time after %s, so its own timeout can come first', async (_, under) => {
+    const client = chartOf({
+      creating: { entry: create, after: { 2000: 'unsure' }, on: { '*': 'done' } },
+      unsure: { on: { created: 'done', connectionLoss: 'reading' } },
+      reading: { entry: ask({ type: 'exists', path }), on: { stat: 'wrong' } },
+    });
+    const protocol = under(client, timed);
+    expect([await verdictOn(protocol), verdictOfZones(protocol)]).toEqual(['violated', 'violated']);
   });
 
   it('in a trace whose loss an option has added', () => {

@@ -318,8 +318,8 @@ describe('A session of 6 s with delays of up to 1 s', () => {
   }
 
   it.each([
-    [7000, 'violated'],
-    [8000, 'holds'],
+    [8000, 'violated'],
+    [9000, 'holds'],
   ])('may or may not be gone %d ms after a restart: %s', async (waitMs, verdict) => {
     const protocol = waiting(waitMs);
     expect([await verdictOn(protocol), verdictOfZones(protocol)]).toEqual([verdict, verdict]);
@@ -328,7 +328,7 @@ describe('A session of 6 s with delays of up to 1 s', () => {
   it('can outlast its time among programs', async () => {
     const protocol = waiting(6000);
     await expect(amongPrograms(protocol)).rejects.toThrow('(right)');
-    await expect(amongPrograms(waiting(8000))).resolves.toBeUndefined();
+    await expect(amongPrograms(waiting(9000))).resolves.toBeUndefined();
   });
 
   /**

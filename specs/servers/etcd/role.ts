@@ -4,6 +4,7 @@ import type { ProcessId, Received, Sent } from '#faultline';
 import type { Fixed, Role, ServerChart } from '#faultline/internal';
 import { assign, emit, enqueueActions, type AnyStateMachine, type EventObject } from 'xstate';
 import { etcdChangeTexts, etcdMessageText, etcdRequests, leaseTtlHint } from './commands.ts';
+import { defaultExpiryLagMs, reapingSentences, withLateExpiries } from './late-expiries.ts';
 import { serverSentences } from './looks.ts';
 import type * as api from './messages.ts';
 import { server, type Context, type Lease } from './server.ts';
@@ -54,6 +55,11 @@ export interface EtcdOptions {
    */
   readonly heartbeatMs?: number;
   /**
+   * How much longer than its time to live a lease can last, in milliseconds. By default 500, after
+   * a time to live of at least 2,000. For a time to live below 1,000, a quarter of it.
+   */
+  readonly expiryLagMs?: number;
+  /**
    * How many compactions there are; 0 by default. A compaction cancels the watches that have fallen
    * behind.
    */
@@ -78,6 +84,7 @@ const options = shape.refined(
       sessions: shape.optional(shape.list(shape.text)),
       ttl: shape.optional(shape.whole(1)),
       heartbeatMs: shape.optional(shape.whole(0)),
+      expiryLagMs: shape.optional(shape.whole(0)),
       compactions: shape.optional(shape.whole(0)),
       ordered: shape.optional(shape.flag),
       resends: shape.optional(shape.flag),
@@ -124,12 +131,13 @@ export function etcd(given: EtcdOptions = {}): Role {
   const terms = { leases, sessions, ttl, ordered };
   const chart = withLeaseTerms(withManyWatches(sortingBy('key', server, true)), terms);
   const expiring = leases.map((lease) => ({ type: 'expire', lease }) as const);
+  const stimuliIn = (context: Context) =>
+    compactions > 0 ? [...expiring, 'compact' as const, ...lagStimuli(context)] : expiring;
+  const expiryLagMs = (ttlMs: number) => given.expiryLagMs ?? defaultExpiryLagMs(ttlMs);
   const declared = role(compactions > 0 ? withSlowWatches(chart) : chart, {
     input: { leases: [...leases, ...sessions], expiries, compactions, progress: 0 },
     stimuli:
-      compactions > 0
-        ? ({ context }) => [...expiring, 'compact', ...lagStimuli(context)]
-        : expiring,
+      compactions > 0 ? ({ context }) => stimuliIn(context) : expiring,
     // In `faultline run` and in older traces, watches survive a restart.
     durable: ['store', 'watchers', 'expiriesLeft', 'compactionsLeft'],
     failures: ['expire', 'session *', ...(compactions > 0 ? ['fallBehind'] : [])],
@@ -156,6 +164,13 @@ export function etcd(given: EtcdOptions = {}): Role {
         states: { serving: { on: { fallBehind: { guard: () => false } } } },
       }),
     earlierChart: (own: typeof server) => sortingBy('createRevision', own),
+    expiryLagMs,
+    withoutIdealizations: (own, { timeouts, tick = 1 }) => {
+      if (timeouts !== 'timed' || given.expiryLagMs === 0) return {};
+      const lagOf = ({ store }: Context, lease: api.LeaseId) =>
+        tick * Math.ceil(expiryLagMs(termsOf(store, lease, terms)?.ttl ?? ttl) / tick);
+      return withLateExpiries(own, lagOf, stimuliIn);
+    },
     withRestarts: (own) => ({ chart: withClosedStreams(own.chart, terms) }),
     lateRequests: {
       types: ['txn', 'leaseGrant', 'leaseKeepAlive', 'leaseRevoke'],
@@ -182,6 +197,7 @@ export function etcd(given: EtcdOptions = {}): Role {
       catchUp: () => 'the slow watches catch up',
       'lease *': ({ event }: Step) => `${event.type} expires`,
       'session *': ({ event }: Step) => `${event.type} expires`,
+      ...reapingSentences,
     },
     options: given,
     asymmetricOptions: {

@@ -45,53 +45,42 @@ describe('The zxids of a server', () => {
   const zxidsIn = (replies: readonly AnyEventObject[]) =>
     replies.flatMap(({ zxid, czxid }) => (zxid ?? czxid ?? []) as number);
 
+  const refused = { type: 'delete', path: parsePath('missing') };
+  const withGap = (requests: readonly AnyEventObject[], isExpected: (gap: number) => boolean) =>
+    asking(requests, (replies) => {
+      const [first = 0, second] = zxidsIn(replies);
+      return second === undefined || isExpected(second - first);
+    });
+
   it.each([
-    ['two writes', [write, write]],
+    ['a refused write', [write, refused, write]],
     [
-      'a read and a multi',
+      'a refused multi',
       [
         { type: 'getData', path },
-        { type: 'multi', operations: [write] },
+        { type: 'multi', operations: [refused] },
+        { type: 'multi', operations: [write, write] },
         { type: 'getData', path },
       ],
     ],
-    [
-      'two nodes',
-      [
-        { type: 'exists', path },
-        { type: 'create', directory: '', name: 'b' },
-        { type: 'exists', path: parsePath('b') },
-      ],
-    ],
-  ])('grow, but are not consecutive, for %s', (_, requests) => {
-    const withGap = (isExpected: (gap: number) => boolean) =>
-      asking(requests, (replies) => {
-        const [first = 0, second] = zxidsIn(replies);
-        return second === undefined || isExpected(second - first);
-      });
-    const counting = withGap((gap) => gap === 1);
+  ])('skip a number after %s', (_, requests) => {
+    const counting = withGap(requests, (gap) => gap === 1);
     expect([counting, version8(counting)].map(verdictOf)).toEqual(['violated', 'holds']);
-    const ordering = withGap((gap) => gap > 0);
-    expect(verdictOf(ordering)).toBe('holds');
-    expect(checkSync(ordering).distinctStates).toBe(checkSync(version8(ordering)).distinctStates);
+    expect(verdictOf(withGap(requests, (gap) => gap === 2))).toBe('holds');
   });
 
-  it('still let a watch from the next number miss a change', () => {
-    const verdictFrom = (zxid: number, writes: readonly AnyEventObject[]) =>
-      verdictOf(
-        asking([...writes, { type: 'setWatch', path, zxid }], (replies) =>
-          replies.every(({ type }) => type !== 'nodeDataChanged'),
-        ),
-      );
-    expect([5, 6].map((zxid) => verdictFrom(zxid, [write]))).toEqual(['violated', 'holds']);
-    expect([4, 5].map((zxid) => verdictFrom(zxid, []))).toEqual(['violated', 'holds']);
+  it('can be consecutive, but skip a number after a crash', () => {
+    const counting = withGap([write, write], (gap) => gap === 1);
+    expect(verdictOf(counting)).toBe('holds');
+    const crashing = { ...counting, faultsFor: () => ({ crash: { max: 1, restart: true, roles: ['zk'] } }) };
+    expect([crashing, version8(crashing)].map(verdictOf)).toEqual(['violated', 'holds']);
   });
 
   it('are consecutive in a trace of version 8', () => {
-    const protocol = asking([write], (replies) => !zxidsIn(replies).includes(6));
+    const protocol = asking([refused, write], (replies) => !zxidsIn(replies).includes(6));
     const [found] = checkSync(version8(protocol)).properties;
     const file = traceToJson(found!.trace!, { spec: protocol.id, property: found! });
-    expect([file.serverRules, replayTrace(protocol, file).steps.length]).toEqual([8, 2]);
+    expect([file.serverRules, replayTrace(protocol, file).steps.length]).toEqual([8, 4]);
   });
 });
 
@@ -123,7 +112,7 @@ describe('The timeout that a client asks for', () => {
     return defineProtocol({
       id: 'timeouts',
       roles: () => ({
-        zk: ensemble({ clients: [], ...options }),
+        zk: ensemble({ clients: [], expiryLagMs: 0, ...options }),
         client: role(client),
         clock: role(clock),
       }),

@@ -17,6 +17,7 @@ import { networkLossReport } from '../../protocol/loss-reports.ts';
 import type { EventData } from '../system/action.ts';
 import { isClosed, isClosing } from './reference-servers.ts';
 import {
+  inFlightAfterLoss,
   lostInNetwork,
   newMessage,
   queuedMessageOf,
@@ -107,7 +108,8 @@ export function lostInCrash(
       return suspecting(model, { ...state, inFlight }, to, from);
     }
     const reports = report && !isClosed(model, state, to, from) ? [report] : [];
-    return suspecting(model, { ...rest, inFlight: [...rest.inFlight, ...reports] }, from, to);
+    const inFlight = [...inFlightAfterLoss(model, state, queued), ...reports];
+    return suspecting(model, { ...state, inFlight }, from, to);
   }
   if (isReply) return withResent(model, rest, to, { ...requestOf(message)!, to: from });
   return { ...rest, inFlight: [...rest.inFlight, newMessage(model, from, { ...message, to })] };

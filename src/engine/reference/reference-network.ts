@@ -22,6 +22,7 @@ import {
   isLossReport,
   isNeverLostSilently,
   networkLossReport,
+  remainderOf,
   reportIndex,
 } from '../../protocol/loss-reports.ts';
 import { isClosed, isClosing } from './reference-servers.ts';
@@ -134,7 +135,7 @@ export function lostInNetwork(
   state: ReferenceState,
   queued: ReferenceMessage,
 ): ReferenceState {
-  const rest = state.inFlight.filter((other) => other !== queued);
+  const rest = inFlightAfterLoss(model, state, queued);
   const report = networkLossReport(model, addressed(queued));
   if (report === undefined || isClosed(model, state, report.from, report.to))
     return { ...state, inFlight: rest };
@@ -145,6 +146,18 @@ export function lostInNetwork(
   const previous = ahead[reportIndex(report, events) - 1];
   const at = previous === undefined ? 0 : rest.indexOf(previous) + 1;
   return { ...state, inFlight: rest.toSpliced(at, 0, added) };
+}
+
+/** The messages in flight after one is lost. A write can leave a message in its place. */
+export function inFlightAfterLoss(
+  model: Model,
+  state: ReferenceState,
+  queued: ReferenceMessage,
+): readonly ReferenceMessage[] {
+  const queue = queueFor(model, state, queued).map(({ message }) => message);
+  const remainder = remainderOf(model, addressed(queued), queue);
+  const left = remainder && { ...newMessage(model, queued.from, { ...remainder }), due: queued.due };
+  return state.inFlight.flatMap((one) => (one === queued ? (left ?? []) : one));
 }
 
 /**

@@ -3,6 +3,7 @@
  * messages.
  */
 import { canFail } from '../../protocol/faults.ts';
+import { isLossReport } from '../../protocol/loss-reports.ts';
 import type { Model } from '../../protocol/model.ts';
 import { isConnection } from '../../protocol/server.ts';
 import { ticksOfUnordered, unorderedTimers } from './reference-heartbeats.ts';
@@ -49,7 +50,7 @@ function deadlinesIn(model: Model, state: ReferenceState): readonly number[] {
     );
   });
   const deliverable = state.inFlight.filter(
-    (one) => one.due < Infinity && isDeliverable(state, one),
+    (one) => one.due < Infinity && isDeliverable(state, one) && !isLossReport(model, { type: one.message.type, from: one.from }),
   );
   return [...ofTimers, ...deliverable.map(({ due }) => due)];
 }

@@ -2,7 +2,7 @@
  * The moves and effects by which a crash or the network ends the connections of a ready-made
  * server: see `server-crashes.ts` and `loss-reports.ts`.
  */
-import { networkLossReport, reportIndex } from '../../protocol/loss-reports.ts';
+import { networkLossReport, remainderOf, reportIndex } from '../../protocol/loss-reports.ts';
 import {
   lossReport,
   lostReplies,
@@ -41,9 +41,10 @@ export function resendingEffects(
 /** The moves that lose a message of a channel because a server is down. */
 export function crashLossMoves(
   { stateSlots, actions }: ProcessSteps,
-  { slot, from, to, channel }: ChannelSlot,
+  channelSlot: ChannelSlot,
   value: number,
 ): readonly Move[] {
+  const { slot, from, to, channel } = channelSlot;
   const { processes, faults } = stateSlots.model;
   const ofSender = processes[from]!.server?.connection;
   const ofReceiver = processes[to]!.server?.connection;
@@ -63,7 +64,8 @@ export function crashLossMoves(
     const losingRequest = (at: number, loss: CrashLoss): Move => {
       if (loss === 'lost') {
         const reporting = reportingEffects(stateSlots, to, from, reports[at]);
-        return losing(at, loss, [isDown, ...stateSlots.suspectAt(from, [to]), ...reporting]);
+        const move = losing(at, loss, [isDown, ...stateSlots.suspectAt(from, [to]), ...reporting]);
+        return { ...move, own: withoutRequest(stateSlots, channelSlot, value, at) };
       }
       const later = [...items.toSpliced(at, 1), stateSlots.messageTable.itemOf(messages[at]!)];
       const own = stateSlots.queueValue(slot, channel.holding(value, later));
@@ -124,10 +126,11 @@ export function cutOffMoves(
  */
 export function reportedLoss(
   stateSlots: StateSlots,
-  { slot, from, to, channel }: ChannelSlot,
+  queue: ChannelSlot,
   value: number,
   at: number,
 ): Pick<Move, 'own' | 'effects'> | undefined {
+  const { slot, from, to, channel } = queue;
   const { messageTable, model } = stateSlots;
   const items = channel.items(value);
   const lost = messageTable.envelope(messageTable.messageOf(items[at]!));
@@ -148,7 +151,23 @@ export function reportedLoss(
       ? other
       : stateSlots.queueValue(replySlot, replies.holding(other, reported(replies.items(other)))),
   );
-  return { own: stateSlots.queueValue(slot, channel.without(value, at)), effects: [reporting] };
+  return { own: withoutRequest(stateSlots, queue, value, at), effects: [reporting] };
+}
+
+/** The value of a channel's slot after the request at index `at` is lost: see `remainderOf`. */
+function withoutRequest(
+  stateSlots: StateSlots,
+  { slot, from, channel }: ChannelSlot,
+  value: number,
+  at: number,
+): number {
+  const { messageTable, model } = stateSlots;
+  const items = channel.items(value);
+  const lost = messageTable.envelope(messageTable.messageOf(items[at]!));
+  const remainder = remainderOf(model, lost, eventsOf(stateSlots, items));
+  if (remainder === undefined) return stateSlots.queueValue(slot, channel.without(value, at));
+  const item = messageTable.itemLike(items[at]!, messageTable.number(from, remainder));
+  return stateSlots.queueValue(slot, channel.holding(value, items.with(at, item)));
 }
 
 /** An effect that only tests the state: a partition must block either direction of a connection. */

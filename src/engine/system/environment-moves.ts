@@ -235,8 +235,11 @@ function channelLater(
   { slot, channel }: ChannelSlot,
   count: number,
 ): Operator {
+  const { model, messageTable } = stateSlots;
+  const isReport = (item: number) =>
+    isLossReport(model, messageTable.envelope(messageTable.messageOf(item)));
   return (value) => {
-    const later = channel.tickLater(value, count);
+    const later = channel.tickLater(value, count, isReport);
     return later < 0 ? disabled : stateSlots.queueValue(slot, later);
   };
 }

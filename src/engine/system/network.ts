@@ -458,10 +458,14 @@ export class Channel {
     return this.#intern({ ...this.#contents[value]!, receiverStopped });
   }
 
-  /** The channel `count` ticks later, or -1 if an item is due earlier and can be delivered. */
-  tickLater(value: number, count = 1): number {
+  /**
+   * The channel `count` ticks later, or -1 if an item is due earlier and can be delivered.
+   *
+   * @param mayWait - Whether an item may stay in the channel although it is due.
+   */
+  tickLater(value: number, count = 1, mayWait = (_item: number) => false): number {
     const { items, cut, receiverStopped } = this.#contents[value]!;
-    const isDue = items.some((item) => (this.#messageTable.ticksLeft(item) ?? count) < count);
+    const isDue = items.some((item) => (this.#messageTable.ticksLeft(item) ?? count) < count && !mayWait(item));
     if (isDue && !cut && !receiverStopped) return -1;
     return this.holding(
       value,

@@ -2,6 +2,7 @@
  * Stores discrete states. A discrete state is a state of the reference interpreter with a variable
  * in place of each time, counter and deadline. A zone bounds these variables.
  */
+import { isLossReport } from '../../protocol/loss-reports.ts';
 import { failingTimers } from '../../engine/reference/reference-failures.ts';
 import { isPinned, unorderedTimers } from '../../engine/reference/reference-heartbeats.ts';
 import {
@@ -276,7 +277,8 @@ export class DiscreteStateTable {
     }
     for (const { data, variables, ends, isSummary, template } of messages) {
       const { length } = template.terms;
-      if (ends.length > 0 && (!this.#mayHold || isDeliverable(globalPart.data, data)))
+      const isUrgent = ends.length > 0 && !isLossReport(this.#steps.model, { type: data.message.type, from: data.from });
+      if (isUrgent && (!this.#mayHold || isDeliverable(globalPart.data, data)))
         deadlines.push({ clock: nowIndex, end: first + length, slack: 0 });
       for (let value = first; value < first + (isSummary ? length : 0); value += 1)
         ranges.push({

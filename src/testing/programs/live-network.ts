@@ -29,6 +29,7 @@ import {
   isLossReport,
   isNeverLostSilently,
   networkLossReport,
+  remainderOf,
   reportIndex,
 } from '../../protocol/loss-reports.ts';
 import { routeDatagram, type BoundEndpoint, type Endpoint } from './datagrams.ts';
@@ -246,6 +247,7 @@ export class LiveNetwork {
     // The report of a lost reply takes that reply's place in the queue.
     const at = message.request ? this.inFlight.indexOf(message) : this.inFlight.length;
     if (report !== undefined) this.inFlight.splice(at, 0, report);
+    if (loss === 'lost') this.#insertRemainder(message);
     this.#remove(message);
     if (loss === 'lost') return;
     if (message.request === undefined) this.inFlight.push(message);
@@ -269,7 +271,18 @@ export class LiveNetwork {
   #loseInNetwork(message: LiveMessage): void {
     const report = networkLossReport(this.#model, addressedEventOf(message));
     if (report !== undefined) this.#insertReport(report, message);
+    this.#insertRemainder(message);
     this.#remove(message);
+  }
+
+  #insertRemainder(lost: LiveMessage): void {
+    const queue = this.inFlight.filter(({ channel }) => channel === lost.channel);
+    const remainder = remainderOf(this.#model, addressedEventOf(lost), queue.map(eventOf));
+    if (remainder === undefined) return;
+    const { to: _to, ...body } = remainder;
+    const packet = { kind: 'message', type: body.type, body } as const;
+    const message = this.#makeMessage(this.#run.findProcess(lost.from), lost.receiver, packet);
+    this.inFlight.splice(this.inFlight.indexOf(lost), 0, message);
   }
 
   #insertReport({ from, to, ...body }: Envelope, lost: LiveMessage): void {
@@ -495,7 +508,6 @@ function isOverdue({ declaration, output, clockMs }: LiveProcess): boolean {
   );
 }
 
-/** Converts a message to the event that the chart of a ready-made server receives. */
 /** A message as the checker has it: with its sender, its receiver, and the request of a reply. */
 function addressedEventOf(message: LiveMessage): Envelope {
   const { from, process: to, request } = message;
@@ -507,6 +519,7 @@ function addressedEventOf(message: LiveMessage): Envelope {
   };
 }
 
+/** Converts a message to the event that the chart of a ready-made server receives. */
 function eventOf({ packet }: LiveMessage) {
   return { ...packetEvent(packet), type: findMessageType(packet.body) ?? packet.type };
 }

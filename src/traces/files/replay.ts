@@ -158,7 +158,7 @@ function modelFor(protocol: Protocol, file: TraceFile): Model {
   const plain = modelOf(withRoomFor(protocol, parameters), { parameters, mutation });
   // The chart of a ready-made server depends on the faults, which an option may have changed.
   const model = plain.processes.some(({ server }) => server)
-    ? withServersUnder(plain, network, faults)
+    ? withServersUnder(plain, { network, faults, time })
     : plain;
   const roles = Object.keys(protocol.rolesFor(model.parameters));
   // The limit on delayMax protects searches. In a trace with fine ticks, delayMax may be far

@@ -26,6 +26,8 @@ export interface Heartbeats {
   readonly mayStop: boolean;
   /** The full delay of the session's timer. */
   readonly whole: number;
+  /** The most time until a timer that has just started fires. A server can notice an expiry late. */
+  readonly latest: number;
   /**
    * The least time that the session has left when heartbeats stop. The last heartbeat can be a
    * whole interval old.
@@ -65,7 +67,7 @@ export function heartbeatsOf(
   const delayMs = (time.delayMax ?? Infinity) * (time.tick ?? 1);
   if (hasEarlierRules(server)) {
     const areInTime = delayMs < sessionMs;
-    return { areInTime, mayStop: false, whole, least: whole, most: whole, resumption: 0 };
+    return { areInTime, mayStop: false, whole, latest: whole, least: whole, most: whole, resumption: 0 };
   }
   const isPossible = (budget: Parameters<typeof limitOf>[0]) =>
     Math.min(limitOf(budget), faults.total ?? Infinity);
@@ -85,6 +87,8 @@ export function heartbeatsOf(
   // durations.
   const { tick: grainMs = 1 } = declaredTimeOf(model);
   const rounded = (ms: number) => Math.ceil((Math.ceil(ms / grainMs) * grainMs) / tick);
+  const lagMs = server.rules === undefined ? server.server?.expiryLagMs?.(sessionMs) : undefined;
+  const latest = whole + rounded(lagMs ?? 0);
   const mayPart = isPossible(faults.partition) > 0;
   const mayDrop = mayPart && faults.partition!.messages === 'dropped';
   const delay = delayMs / tick;
@@ -94,9 +98,10 @@ export function heartbeatsOf(
     areInTime,
     mayStop,
     whole,
+    latest,
     // A partition also holds up the heartbeat that is in flight.
     least: mayStop ? Math.max(0, whole - rounded(gapMs) - (mayPart ? delay : 0)) : whole,
-    most: whole + delay,
+    most: latest + delay,
     resumption: delay + rounded(mayDrop ? gapMs : lostMs),
   };
 }
@@ -155,7 +160,7 @@ export interface SessionChange {
  * certain to come in time, and `Infinity` if they may be late.
  */
 export function limitAfter(heartbeats: Heartbeats, change: SessionChange): number | undefined {
-  const { areInTime, whole, most, resumption } = heartbeats;
+  const { areInTime, latest, most, resumption } = heartbeats;
   const { limit, cause, isSilent } = change;
   const wasSilent = limit !== undefined && limit !== Infinity;
   if (!isSilent) {
@@ -165,6 +170,6 @@ export function limitAfter(heartbeats: Heartbeats, change: SessionChange): numbe
     return change.outlasts(resumption) ? undefined : Infinity;
   }
   if (most === Infinity || cause === 'unblocked') return most;
-  if (!wasSilent) return cause === 'fault' ? most : whole;
-  return cause === 'started' && !change.isLimitBeyond(whole) ? whole : limit;
+  if (!wasSilent) return cause === 'fault' ? most : latest;
+  return cause === 'started' && !change.isLimitBeyond(latest) ? latest : limit;
 }

@@ -1,0 +1,108 @@
+/**
+ * Writes that commit after their client has got `connectionLoss`. The leader may have proposed such
+ * a write already, so the client's next read can miss it.
+ *
+ * Source: Apache ZooKeeper 2022, "Programmer's Guide", "Consistency Guarantees".
+ */
+import { alterChart, type Received } from '#faultline';
+import { isAlike, runsLate } from '#faultline/internal';
+import {
+  assign,
+  enqueueActions,
+  type AnyEventObject,
+  type AnyStateMachine,
+  type EventObject,
+} from 'xstate';
+import type * as api from './messages.ts';
+import { isOpen } from './service.ts';
+import { afterMulti, type Session, type Tree } from './tree.ts';
+
+/** The types of the requests that change nodes. */
+export const writeTypes: readonly string[] = ['create', 'delete', 'setData', 'multi'];
+
+type Proposal = NonNullable<Session['proposals']>[number];
+
+/** What remains in flight of a write whose loss the client library has reported. */
+type PendingWrite = Received<{ readonly type: 'pendingWrite'; readonly request: Proposal }>;
+
+/** The leader commits a proposal of a session. Its older proposals are lost. */
+interface Commit extends api.InSession {
+  readonly type: 'commit';
+  /** An index into the session's proposals. */
+  readonly index: number;
+}
+
+interface Step<Event extends EventObject> {
+  readonly context: Tree;
+  readonly event: Event;
+}
+
+/**
+ * A lagging service that keeps pending writes as proposals. The stimulus `commit` runs one, and
+ * need never occur. The session's next write or `sync` settles them, since the leader keeps their
+ * order.
+ */
+export function withProposals(chart: AnyStateMachine, deposedLeader: boolean): AnyStateMachine {
+  const settlingTypes = deposedLeader ? writeTypes : [...writeTypes, 'sync'];
+  const settles = ({ context, event }: Step<EventObject & api.InSession>) =>
+    settlingTypes.includes(event.type) &&
+    !runsLate(event) &&
+    proposalsOf(context, event.session).length > 0;
+  const on = { pendingWrite: { guard: isNew, actions: propose }, commit: { actions: commit } };
+  return alterChart(chart, {
+    states: { serving: { on, always: { guard: settles, actions: settle } } },
+  });
+}
+
+/** The proposals that can commit now. */
+export function commitsIn({ sessions }: Tree): readonly Commit[] {
+  return sessions.flatMap(({ id: session, proposals = [] }) =>
+    proposals.map((_, index) => ({ type: 'commit', session, index }) as const),
+  );
+}
+
+/** How the step `commit` reads in a trace. */
+export function commitSentence({ event }: Step<Commit>): string {
+  return `a pending write of session ${event.session} commits`;
+}
+
+/** Equal proposals count as one, so that a client that retries forever has finitely many states. */
+function isNew({ context, event: { request, from } }: Step<PendingWrite>): boolean {
+  const known = proposalsOf(context, request.session);
+  return isOpen(context, { ...request, from }) && !known.some((one) => isAlike(one, request));
+}
+
+const propose = assign(({ context, event: { request } }: Step<PendingWrite>) =>
+  replacingProposals(context, request.session, [...proposalsOf(context, request.session), request]),
+);
+
+const settle = assign(({ context, event }: Step<EventObject & api.InSession>) =>
+  replacingProposals(context, event.session, []),
+);
+
+const commit = enqueueActions<
+  Tree,
+  Commit,
+  undefined,
+  AnyEventObject,
+  never,
+  { type: string; params: unknown }
+>(({ context, event: { session, index }, enqueue }) => {
+  const [write, ...later] = proposalsOf(context, session).slice(index);
+  if (write === undefined) return;
+  const operations = write.type === 'multi' ? write.operations : [write];
+  const multi = { type: 'multi', session, operations } as const;
+  enqueue.assign(replacingProposals(context, session, later));
+  enqueue({ type: 'notifyWatchers', params: afterMulti(context, multi).changes });
+  enqueue({ type: 'executeMulti', params: multi });
+});
+
+function proposalsOf({ sessions }: Tree, session: number): readonly Proposal[] {
+  return sessions.find(({ id }) => id === session)?.proposals ?? [];
+}
+
+function replacingProposals(tree: Tree, session: number, proposals: readonly Proposal[]) {
+  const replaced = ({ proposals: _earlier, ...own }: Session): Session =>
+    proposals.length === 0 ? own : { ...own, proposals };
+  return { sessions: tree.sessions.map((one) => (one.id === session ? replaced(one) : one)) };
+}
