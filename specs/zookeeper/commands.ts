@@ -8,7 +8,10 @@ import { directoryText, isSame, znodeText, type Session, type Watch, type Znode 
  * @param replies - The messages that the step sends to the client, if it executes a request.
  */
 export function zooKeeperCommand(
-  message: api.Request | api.Answer | { readonly type: 'connectionLoss' | 'pendingWrite'; request: api.Request },
+  message:
+    | api.Request
+    | api.Answer
+    | { readonly type: 'connectionLoss' | 'pendingWrite'; request: api.Request },
   replies: readonly api.Answer[],
 ): string {
   if ('request' in message) {

@@ -10,7 +10,13 @@
 import type { Model } from './model.ts';
 import { isAlike } from './plain-data.ts';
 import type { Envelope, ProcessId } from './role.ts';
-import { lossReport, pendingWrite, requestOf, type ConnectionTraits, type TypedEvent } from './server-crashes.ts';
+import {
+  lossReport,
+  pendingWrite,
+  requestOf,
+  type ConnectionTraits,
+  type TypedEvent,
+} from './server-crashes.ts';
 import { serverTraits } from './server.ts';
 
 type Wiring = Pick<Model, 'network' | 'processes'>;

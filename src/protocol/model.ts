@@ -388,7 +388,10 @@ function startsOf(
  * A copy of a model whose ready-made servers are built for the given network, faults and kind
  * of timeouts instead of the model's own. @internal
  */
-export function withServersUnder(model: Model, { network, faults, time }: Pick<Model, 'network' | 'faults' | 'time'>): Model {
+export function withServersUnder(
+  model: Model,
+  { network, faults, time }: Pick<Model, 'network' | 'faults' | 'time'>,
+): Model {
   const { protocol, parameters } = model;
   const mutation = model.mutation === undefined ? undefined : protocol.mutations[model.mutation];
   const roles = rolesForModel(protocol, parameters);

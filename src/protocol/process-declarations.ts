@@ -129,7 +129,9 @@ export function roleUnder(environment: ServerEnvironment, name: string, roles: R
   const changes = [
     isCurrent && server.withLag,
     isCurrent && mayCrash && mayRestart && server.withCrashes,
-    isLatest && ((own: Role) => server.withoutIdealizations?.(own, { ...time, tick: Math.max(tickMs, time.tick ?? 1) })),
+    isLatest &&
+      ((own: Role) =>
+        server.withoutIdealizations?.(own, { ...time, tick: Math.max(tickMs, time.tick ?? 1) })),
     hasOutages && time.timeouts === 'timed' && server.withOutages,
     hasOutages && crashing.some((one) => !roles[one]!.server) && server.withDeadClients,
     closes && server.withRestarts,

@@ -57,7 +57,7 @@ const ownService: Service = {
 const services = {
   own: ownService,
   etcd: {
-    role: () => etcd({ ttl: sessionTicks * tick }),
+    role: () => etcd({ ttl: sessionTicks * tick, expiryLagMs: 0 }),
     open: (lease, heartbeats) => ({
       type: 'leaseGrant',
       lease,

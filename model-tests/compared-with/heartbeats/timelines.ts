@@ -62,7 +62,7 @@ export function holdingProtocol(terms: SessionTerms, heartbeats: Heartbeats): Pr
   const awaits = { session: () => ['client'] };
   const implicit = {
     own: () => role(own, { failures: ['session'], awaits, suspectsPaused: true, ...interval }),
-    etcd: () => etcd({ sessions: ['client'], ttl, ...interval }),
+    etcd: () => etcd({ sessions: ['client'], ttl, expiryLagMs: 0, ...interval }),
   };
   return defineProtocol({
     id: 'holding',

@@ -53,22 +53,34 @@ describe('A lease of etcd that no library renews', () => {
 
   it('can still lose its key on time', async () => {
     const isMissing = (event: EventData) => event.call === 2 && !hasKey(event);
-    await expectVerdict(waiting({ ttl: 3000, waitMs: 3000 }, [reads(2, ['job'])], isMissing), 'violated');
+    await expectVerdict(
+      waiting({ ttl: 3000, waitMs: 3000 }, [reads(2, ['job'])], isMissing),
+      'violated',
+    );
   });
 
   it('ends at once if it is revoked', async () => {
     const revoke = { type: 'leaseRevoke', lease: 'job' };
     for (const waitMs of [1000, 3500])
-      await expectVerdict(waiting({ ttl: 3000, waitMs }, [revoke, reads(2, ['job'])], hasKey), 'holds');
+      await expectVerdict(
+        waiting({ ttl: 3000, waitMs }, [revoke, reads(2, ['job'])], hasKey),
+        'holds',
+      );
   });
 
   it("can't be renewed once it is overdue", async () => {
     const isRenewed = (event: EventData) => event.type === 'leaseKeptAlive' || hasKey(event);
-    await expectVerdict(waiting({ ttl: 3000, waitMs: 3500 }, [renew, reads(2, ['job'])], isRenewed), 'holds');
+    await expectVerdict(
+      waiting({ ttl: 3000, waitMs: 3500 }, [renew, reads(2, ['job'])], isRenewed),
+      'holds',
+    );
   });
 
   it('is late in a trace, even if only an option makes the model timed', () => {
-    const untimed = { ...waiting({ ttl: 3000, waitMs: 3500 }, [reads(2, ['job'])], hasKey), timeFor: () => ({ timeouts: 'nondeterministic' as const }) };
+    const untimed = {
+      ...waiting({ ttl: 3000, waitMs: 3500 }, [reads(2, ['job'])], hasKey),
+      timeFor: () => ({ timeouts: 'nondeterministic' as const }),
+    };
     const [found] = checkSync(untimed, { time: timed }).properties;
     const file = traceToJson(found!.trace!, { spec: untimed.id, property: found! });
     expect(replayTrace(untimed, file).steps).toHaveLength(file.steps.length);
@@ -89,7 +101,10 @@ describe('A session of ZooKeeper with a timeout of 6 s', () => {
         starting: { always: [{ guard: isBack, target: 'waiting' }, 'leading'] },
         leading: { entry: sendAll(create) },
         waiting: { after: { [waitMs]: 'looking' } },
-        looking: { entry: sendAll({ type: 'open' }, { type: 'exists', session: 2, path }), on: { stat: 'wrong' } },
+        looking: {
+          entry: sendAll({ type: 'open' }, { type: 'exists', session: 2, path }),
+          on: { stat: 'wrong' },
+        },
         wrong: {},
       },
     };

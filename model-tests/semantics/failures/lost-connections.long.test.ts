@@ -291,7 +291,8 @@ describe('A client of ZooKeeper gets connectionLoss', () => {
   };
 
   it('in a crash, for a write that commits after the next read', async () => {
-    const under = (client: object, time?: Time) => withClient(server, client, restartOf('server'), time);
+    const under = (client: object, time?: Time) =>
+      withClient(server, client, restartOf('server'), time);
     await expectNewBug(under(looking([])), 'beforeUncertainSessions');
     expect(verdictOfZones(under(looking([]), timed))).toBe('violated');
     expect(await verdictOn(under(looking([{ type: 'sync' }])))).toBe('holds');
@@ -367,7 +368,10 @@ describe('A client of ZooKeeper gets connectionLoss', () => {
 
     it('for a write that commits after the next read, but not after a sync', async () => {
       const old = withServerVersion(under(looking([])), 'beforeUncertainSessions');
-      expect([checkSync(old).verdict, await verdictOn(under(looking([])))]).toEqual(['holds', 'violated']);
+      expect([checkSync(old).verdict, await verdictOn(under(looking([])))]).toEqual([
+        'holds',
+        'violated',
+      ]);
       expect(await verdictOn(under(looking([{ type: 'sync' }])))).toBe('holds');
     });
 
@@ -407,7 +411,10 @@ describe('A client of ZooKeeper gets connectionLoss', () => {
 
   it.each([
     ['loss', lossy],
-    ['a crash', (client: object, time: Time) => withClient(server, client, restartOf('server'), time)],
+    [
+      'a crash',
+      (client: object, time: Time) => withClient(server, client, restartOf('server'), time),
+    ],
   ])('at no certain time after %s, so its own timeout can come first', async (_, under) => {
     const client = chartOf({
       creating: { entry: create, after: { 2000: 'unsure' }, on: { '*': 'done' } },

@@ -56,7 +56,9 @@ export function withLateExpiries(
   };
   const always = { guard: ({ context }: Step) => endedIn(context).length > 0, actions: forget };
   const { chart, stimuliOf, chooseStimuli } = role(
-    alterChart(own.chart.provide({ actions: { endLease } }), { states: { serving: { on, always } } }),
+    alterChart(own.chart.provide({ actions: { endLease } }), {
+      states: { serving: { on, always } },
+    }),
     {
       stimuli: ({ context }: { context: WithOverdue }) => [
         ...stimuliIn(context),

@@ -136,8 +136,7 @@ export function etcd(given: EtcdOptions = {}): Role {
   const expiryLagMs = (ttlMs: number) => given.expiryLagMs ?? defaultExpiryLagMs(ttlMs);
   const declared = role(compactions > 0 ? withSlowWatches(chart) : chart, {
     input: { leases: [...leases, ...sessions], expiries, compactions, progress: 0 },
-    stimuli:
-      compactions > 0 ? ({ context }) => stimuliIn(context) : expiring,
+    stimuli: compactions > 0 ? ({ context }) => stimuliIn(context) : expiring,
     // In `faultline run` and in older traces, watches survive a restart.
     durable: ['store', 'watchers', 'expiriesLeft', 'compactionsLeft'],
     failures: ['expire', 'session *', ...(compactions > 0 ? ['fallBehind'] : [])],

@@ -72,7 +72,10 @@ describe('The zxids of a server', () => {
   it('can be consecutive, but skip a number after a crash', () => {
     const counting = withGap([write, write], (gap) => gap === 1);
     expect(verdictOf(counting)).toBe('holds');
-    const crashing = { ...counting, faultsFor: () => ({ crash: { max: 1, restart: true, roles: ['zk'] } }) };
+    const crashing = {
+      ...counting,
+      faultsFor: () => ({ crash: { max: 1, restart: true, roles: ['zk'] } }),
+    };
     expect([crashing, version8(crashing)].map(verdictOf)).toEqual(['violated', 'holds']);
   });
 

@@ -153,8 +153,8 @@ function isOnTrial(search: ScheduledSearch): boolean {
 
 /**
  * The progress of zones can't be compared with that of other provers, so they get a long trial, and
- * then run in the background. With several properties, the check waits for twice that work, since
- * each property adds to the zones.
+ * then run in the background. With several properties, the check waits for that work for each one, as
+ * separate checks would.
  */
 function shareOfZones(search: ScheduledSearch): WorkShare | undefined {
   const { variant, work, status, id } = search;
@@ -165,7 +165,7 @@ function shareOfZones(search: ScheduledSearch): WorkShare | undefined {
   const isPromising = status.isPromising === true && (canProve || !check.hasAllStates);
   if (work < (isPromising ? workLimits.promising : usual)) return shares.trial;
   const openCount = variant.open.filter((name) => decides!(check.model.properties[name]!)).length;
-  if (canProve && openCount > 1 && work < 2 * usual && !check.isFinal) return shares.full;
+  if (canProve && work < openCount * usual && !check.isFinal) return shares.full;
   return shares.background;
 }
 

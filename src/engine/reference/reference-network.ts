@@ -156,7 +156,10 @@ export function inFlightAfterLoss(
 ): readonly ReferenceMessage[] {
   const queue = queueFor(model, state, queued).map(({ message }) => message);
   const remainder = remainderOf(model, addressed(queued), queue);
-  const left = remainder && { ...newMessage(model, queued.from, { ...remainder }), due: queued.due };
+  const left = remainder && {
+    ...newMessage(model, queued.from, { ...remainder }),
+    due: queued.due,
+  };
   return state.inFlight.flatMap((one) => (one === queued ? (left ?? []) : one));
 }
 

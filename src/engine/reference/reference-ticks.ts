@@ -50,7 +50,10 @@ function deadlinesIn(model: Model, state: ReferenceState): readonly number[] {
     );
   });
   const deliverable = state.inFlight.filter(
-    (one) => one.due < Infinity && isDeliverable(state, one) && !isLossReport(model, { type: one.message.type, from: one.from }),
+    (one) =>
+      one.due < Infinity &&
+      isDeliverable(state, one) &&
+      !isLossReport(model, { type: one.message.type, from: one.from }),
   );
   return [...ofTimers, ...deliverable.map(({ due }) => due)];
 }

@@ -465,7 +465,9 @@ export class Channel {
    */
   tickLater(value: number, count = 1, mayWait = (_item: number) => false): number {
     const { items, cut, receiverStopped } = this.#contents[value]!;
-    const isDue = items.some((item) => (this.#messageTable.ticksLeft(item) ?? count) < count && !mayWait(item));
+    const isDue = items.some(
+      (item) => (this.#messageTable.ticksLeft(item) ?? count) < count && !mayWait(item),
+    );
     if (isDue && !cut && !receiverStopped) return -1;
     return this.holding(
       value,

@@ -6,7 +6,7 @@ import { isLiveness } from '../../protocol/property.ts';
 import type { ExplainedLevels } from '../../check/fault-levels.ts';
 import type { Explained, ExplainedCheck } from '../../check/explain.ts';
 import type { Livelock, PropertyResult } from '../../engine/verdict/verdict.ts';
-import { conditionText, doubtLines, withVacuityText, wordDoubts } from './doubts.ts';
+import { conditionText, doubtLines, doubtsOf, withVacuityText, wordDoubts } from './doubts.ts';
 import { countsZones, provedText, zoneTexts } from './zones-text.ts';
 import { commonScope, noProofText, scopeText } from './scope-text.ts';
 import { copiesText, coveredText, coveringEndingText } from './covering-text.ts';
@@ -502,7 +502,7 @@ function searchEndingText(result: ExplainedCheck): string {
     case 'statesMax':
       return `The limit on the number of states was reached at depth ${depth}: ${left}`;
     case 'bytesMax':
-      return `The limit on memory was reached at depth ${depth}: ${left}`;
+      return `The limit on ${doubtsOf(result, 'large data').length > 0 ? 'the size of data' : 'memory'} was reached at depth ${depth}: ${left}`;
     case 'interrupted':
       return `The search was interrupted at depth ${depth}: ${left}`;
     default:

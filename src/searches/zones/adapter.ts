@@ -114,12 +114,18 @@ const suspicion = { constantsMax: 12, discreteStatesMax: 5000, workMax: 6_000_00
 /**
  * The search over zones. If it reaches the caller's limit on states or memory, it stops, and the
  * other searches decide.
+ *
+ * If the code of a property may have ruled out a proof, the search starts again without that
+ * property. The earlier run goes on afterward, since it can still find a counterexample.
  */
 export class ZoneSearch implements SlicedSearch {
   readonly localSteps = 0;
   readonly #model: Model;
   readonly #options: ZoneSearchOptions;
-  readonly #run: ZoneRun;
+  /** All runs so far. Each one leaves out more properties than the one before. */
+  readonly #runs: ZoneRun[];
+  /** The runs with more to do. The last one gets the work. */
+  readonly #unfinished: ZoneRun[];
   readonly #unsuited: string | undefined;
   readonly #told = new Set<string>();
   #limit: EarlyEnding | undefined;
@@ -128,38 +134,67 @@ export class ZoneSearch implements SlicedSearch {
     this.#model = model;
     this.#options = options;
     this.#unsuited = whyNoZones(model) ?? (options.isHeldBack ? hasBound : undefined);
-    this.#run = new ZoneRun(model, undefined, this.#unsuited !== undefined);
+    this.#runs = [new ZoneRun(model, undefined, this.#unsuited !== undefined)];
+    this.#unfinished = [...this.#runs];
   }
 
   get work(): number {
-    return this.#run.work;
+    return this.#runs.reduce((sum, { work }) => sum + work, 0);
   }
 
   get isInSlice(): boolean {
-    return this.#run.isInSlice;
+    return this.#unfinished.at(-1)?.isInSlice === true;
+  }
+
+  /** The newest run, which is the only one that can have a proof. */
+  get #run(): ZoneRun {
+    return this.#runs.at(-1)!;
+  }
+
+  get #bytes(): number {
+    return this.#runs.reduce((sum, { bytes }) => sum + bytes, 0);
   }
 
   advance(): boolean {
-    const run = this.#run;
-    const { statesMax = Infinity, bytesMax = Infinity, learns, decided } = this.#options;
-    if (this.#unsuited !== undefined && !learns) return false;
-    if (!run.isInSlice) for (const name of decided()) run.open.delete(name);
+    const run = this.#unfinished.at(-1);
+    const { statesMax = Infinity, bytesMax = Infinity, learns } = this.#options;
+    if (run === undefined || (this.#unsuited !== undefined && !learns)) return false;
+    if (!run.isInSlice) this.#dropDecided();
     const hasMore = run.advance(workOf.slice);
     if (run.isInSlice) return true;
     if (hasMore && run.store.count > statesMax) this.#limit = 'statesMax';
-    else if (hasMore && run.bytes > bytesMax / 2) this.#limit = 'bytesMax';
-    const fits = this.#limit === undefined && run.bytes <= heapBytesMax;
-    return hasMore && fits && (this.#unsuited === undefined || run.work < thresholdWork);
+    else if (hasMore && this.#bytes > bytesMax / 2) this.#limit = 'bytesMax';
+    if (this.#limit !== undefined || this.#bytes > heapBytesMax) return false;
+    if (this.#unsuited !== undefined) return hasMore && run.work < thresholdWork;
+    if (!hasMore) this.#unfinished.pop();
+    this.#restartIfHindered();
+    const next = this.#unfinished.at(-1);
+    return next !== undefined && (next === this.#run || next.open.size > 0);
+  }
+
+  #dropDecided(): void {
+    const own = this.#runs.flatMap(({ traces, proved }) => [...traces.keys(), ...proved]);
+    for (const name of [...this.#options.decided(), ...own])
+      for (const run of this.#runs) run.open.delete(name);
+  }
+
+  #restartIfHindered(): void {
+    const { obstacle, hindering, unfollowed, open } = this.#run;
+    if (obstacle === undefined || hindering.size === 0) return;
+    if (open.keys().every((name) => hindering.has(name))) return;
+    const run = new ZoneRun(this.#model, undefined, false, new Map([...unfollowed, ...hindering]));
+    this.#runs.push(run);
+    this.#unfinished.push(run);
   }
 
   progress(): CheckProgress {
-    const { store, bytes } = this.#run;
+    const { store } = this.#run;
     return {
       ...noProgress,
       distinct: store.count,
       generated: store.offered,
       frontier: store.frontier,
-      bytes,
+      bytes: this.#bytes,
     };
   }
 
@@ -180,8 +215,10 @@ export class ZoneSearch implements SlicedSearch {
   }
 
   facts(): readonly ModelFact[] {
-    const { store, steps, proof, obstacle } = this.#run;
-    const durationsMs = steps.terms.decider.thresholds.time;
+    const { store, proof, obstacle } = this.#run;
+    const durationsMs = this.#runs
+      .map(({ steps }) => steps.terms.decider.thresholds.time)
+      .reduce((all, own) => all.union(own));
     const growth = growingListOf(this.#run);
     const facts: ModelFact[] = [{ kind: 'comparisons', durationsMs }];
     if (proof !== undefined) facts.push({ kind: 'all runs covered' });
@@ -201,9 +238,9 @@ export class ZoneSearch implements SlicedSearch {
 
   get #traces(): readonly (readonly [name: string, trace: Trace])[] {
     const { lastTime = Infinity } = this.#options;
-    return [...this.#run.traces].filter(
-      ([, { steps }]) => (steps.at(-1)?.state.now ?? 0) <= lastTime,
-    );
+    return this.#runs
+      .flatMap(({ traces }) => [...traces])
+      .filter(([, { steps }]) => (steps.at(-1)?.state.now ?? 0) <= lastTime);
   }
 
   giveUp(): SearchOutcome {
@@ -215,6 +252,7 @@ export class ZoneSearch implements SlicedSearch {
     const model = this.#model;
     const hindrance = this.#unsuited === undefined ? hindranceOf(run) : undefined;
     const { proof } = run;
+    const hasTraces = this.#runs.some(({ traces }) => traces.size > 0);
     const ledger = this.#entries();
     const overBudgetCount = proof?.graph.effectsOverBudget.length ?? 0;
     const properties = this.#options.resultsFrom(ledger);
@@ -233,7 +271,7 @@ export class ZoneSearch implements SlicedSearch {
       ending: proof === undefined ? 'stopped' : 'complete',
       isExplored: proof !== undefined,
       endStates: run.goals.stuckStateIds.size,
-      traces: run.traces.size === 0 ? 'shortest' : 'as found',
+      traces: hasTraces ? 'as found' : 'shortest',
       depth: 0,
       constrainedStates: overBudgetCount,
       symmetry: 1,
@@ -244,7 +282,7 @@ export class ZoneSearch implements SlicedSearch {
       unfailing: [
         ...new Set(run.steps.model.processes.flatMap(({ chart }) => [...neverFailing(chart)])),
       ].sort(),
-      ...(proof === undefined && run.traces.size === 0
+      ...(proof === undefined && !hasTraces
         ? { assumed: [], knownSteps: [], measureCoverage: unknownCoverage }
         : this.#audit(properties, ending === 'interrupted')),
     };
@@ -255,7 +293,9 @@ export class ZoneSearch implements SlicedSearch {
    * that it could neither replay nor rule out.
    */
   #entries(): Ledger {
-    const { proved, replays, steps, unconfirmed } = this.#run;
+    const { proved, steps } = this.#run;
+    const unconfirmed = new Map(this.#runs.flatMap((run) => [...run.unconfirmed]));
+    const unreplayed = new Set(this.#runs.flatMap(({ replays }) => [...replays.skipped]));
     const behind = Math.max(0, ...steps.terms.decider.thresholds.counter);
     const suspicion = (property: string, why: string) =>
       ({ kind: 'suspicion', property, by: 'zones', within: {}, notes: { why } }) as const;
@@ -283,7 +323,7 @@ export class ZoneSearch implements SlicedSearch {
         ),
         violation: { trace, isShortest: false, needsAllMoments: true },
       })),
-      ...[...replays.skipped].map((name) =>
+      ...[...unreplayed].map((name) =>
         suspicion(
           name,
           'a run that violates it has too much drift to replay; let fewer clocks drift, or by less',
@@ -299,11 +339,12 @@ export class ZoneSearch implements SlicedSearch {
     const { proof, store, proved, open, steps, unfollowed } = this.#run;
     const obstacle = this.#run.obstacle ?? [...unfollowed.values()][0];
     const reason = obstacle instanceof Unsupported ? obstacle.why : obstacle?.message;
+    const isAnySkipped = unfollowed.keys().some((name) => this.#runs[0]!.open.has(name));
     return {
       count: (proof?.store ?? store).count,
       proved: this.#isCutOff ? [] : [...proved],
       counters: steps.fields.counterNames,
-      ...((open.size > 0 || (proof === undefined && this.#options.isAlone())) && {
+      ...((open.size > 0 || isAnySkipped || (proof === undefined && this.#options.isAlone())) && {
         why:
           this.#unsuited ??
           reason ??

@@ -277,7 +277,9 @@ export class DiscreteStateTable {
     }
     for (const { data, variables, ends, isSummary, template } of messages) {
       const { length } = template.terms;
-      const isUrgent = ends.length > 0 && !isLossReport(this.#steps.model, { type: data.message.type, from: data.from });
+      const isUrgent =
+        ends.length > 0 &&
+        !isLossReport(this.#steps.model, { type: data.message.type, from: data.from });
       if (isUrgent && (!this.#mayHold || isDeliverable(globalPart.data, data)))
         deadlines.push({ clock: nowIndex, end: first + length, slack: 0 });
       for (let value = first; value < first + (isSummary ? length : 0); value += 1)

@@ -146,10 +146,15 @@ export class ZoneRun {
    */
   obstacle: Error | undefined;
   /**
-   * The liveness properties whose predicates do something that zones can't represent, such as
-   * multiplying a time.
+   * The properties that get no proof, because their predicates do something that zones can't
+   * represent, such as multiplying a time.
    */
-  readonly unfollowed = new Map<string, Unsupported>();
+  readonly unfollowed: Map<string, Unsupported>;
+  /**
+   * The properties whose predicates have ever done such a thing. They may be the cause of the
+   * `obstacle`, since that can also turn a counter into an ordinary number.
+   */
+  readonly hindering = new Map<string, Unsupported>();
   readonly summaries: MessageSummaries;
   readonly #model: Model;
   readonly #onlyLearns: boolean;
@@ -181,12 +186,18 @@ export class ZoneRun {
    * @param tried - The ways to store zones, the coarsest first.
    * @param onlyLearns - Whether to decide nothing, and only collect the constants with which the
    *   code compares times.
+   * @param skipped - The properties to leave out, each with its reason.
    */
-  constructor(model: Model, tried: readonly Precision[] = precisions, onlyLearns = false) {
+  constructor(
+    model: Model,
+    tried: readonly Precision[] = precisions,
+    onlyLearns = false,
+    skipped: ReadonlyMap<string, Unsupported> = new Map(),
+  ) {
+    const asked = Object.entries(model.properties).filter(([name]) => !skipped.has(name));
+    this.unfollowed = new Map(skipped);
     this.#onlyLearns = onlyLearns;
-    this.#otherPredicates = Object.values(model.properties).flatMap((one) =>
-      isLiveness(one) ? predicatesIn(one) : [],
-    );
+    this.#otherPredicates = asked.flatMap(([, one]) => (isLiveness(one) ? predicatesIn(one) : []));
     this.steps = new SymbolicSteps(model);
     this.#model = model;
     this.summaries = new MessageSummaries(this.steps);
@@ -200,9 +211,7 @@ export class ZoneRun {
     this.graph = this.#newGraph();
     this.store = new ZoneStore('exact', this.steps, this.graph);
     this.open = new Map(
-      Object.entries(model.properties).flatMap(([name, one]) =>
-        isZoneProperty(one) ? [[name, one] as const] : [],
-      ),
+      asked.flatMap(([name, one]) => (isZoneProperty(one) ? [[name, one] as const] : [])),
     );
     this.#rest = this.#search(tried);
   }
@@ -484,6 +493,7 @@ export class ZoneRun {
         if (!(error instanceof Unsupported)) throw error;
         this.steps.fields.demote(error.variables);
         this.unfollowed.set(name, error);
+        this.hindering.set(name, error);
       }
       this.#earlierWork += this.#cells?.work ?? 0;
       this.#cells = undefined;
@@ -605,6 +615,7 @@ export class ZoneRun {
     for (const [name, property] of node.discrete.id === 0 ? [] : this.open) {
       if (isLiveness(property)) continue;
       for (const goal of this.goals.find(property, this.graph, node.discrete, node.zone)) {
+        if (goal.error instanceof Unsupported) this.hindering.set(name, goal.error);
         if (goal.error === undefined) yield* this.#confirm(name, node, goal, hints);
         else errors.push(goal);
       }
@@ -635,6 +646,7 @@ export class ZoneRun {
     for (const edge of edges) {
       if (edge.effect.isOverBudget) continue;
       for (const goal of this.goals.violationsOn(holds, parent.discrete, edge)) {
+        if (goal.error instanceof Unsupported) this.hindering.set(name, goal.error);
         if (goal.error === undefined) yield* this.#confirm(name, parent, { ...goal, edge }, hints);
         else yield* this.#meetInZone(parent, goal, hints);
       }

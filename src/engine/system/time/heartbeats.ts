@@ -67,7 +67,15 @@ export function heartbeatsOf(
   const delayMs = (time.delayMax ?? Infinity) * (time.tick ?? 1);
   if (hasEarlierRules(server)) {
     const areInTime = delayMs < sessionMs;
-    return { areInTime, mayStop: false, whole, latest: whole, least: whole, most: whole, resumption: 0 };
+    return {
+      areInTime,
+      mayStop: false,
+      whole,
+      latest: whole,
+      least: whole,
+      most: whole,
+      resumption: 0,
+    };
   }
   const isPossible = (budget: Parameters<typeof limitOf>[0]) =>
     Math.min(limitOf(budget), faults.total ?? Infinity);
