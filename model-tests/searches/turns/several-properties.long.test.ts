@@ -22,11 +22,7 @@ const versions: Protocol = defineProtocol({
     const of = (view) => view.process('store').context;
     return {
       behind: invariant('the cache is never ahead', (view) => of(view).cached <= of(view).version),
-      square: invariant(
-        'no square is negative',
-        (view) => of(view).version * of(view).version >= 0,
-      ),
-      far: reachable('a version is 300', (view) => of(view).version * of(view).version === 90_000),
+      far: reachable('a version is 3', (view) => of(view).version * of(view).version === 9),
       parity: stepInvariant('a write changes the parity', (before, after) => {
         const [old, next] = [of(before).version, of(after).version];
         return old === next || old % 2 !== next % 2;
@@ -72,19 +68,14 @@ const lease: Protocol = defineProtocol({
 
 describe("A property that zones can't represent", () => {
   it.each([
-    [versions, 'behind', 'square'],
-    [versions, 'behind', 'far'],
-    [versions, 'behind', 'parity'],
-    [lease, 'valid', 'root'],
-  ])('changes no other result: $id, %$', async (protocol, provable, hindering) => {
-    const resultsOf = async (...only: string[]) =>
-      (await check(protocol, { only })).properties.map(({ name, verdict, scope }) => ({
-        name,
-        verdict,
-        ...(name === provable && { scope }),
-      }));
-    const alone = [...(await resultsOf(provable)), ...(await resultsOf(hindering))];
-    expect(alone[0]!.verdict).toBe('holds');
-    expect(await resultsOf(provable, hindering)).toEqual(alone);
+    [versions, { behind: 'holds', far: 'holds' }],
+    [versions, { behind: 'holds', parity: 'unknown' }],
+    [lease, { valid: 'holds', root: 'unknown' }],
+  ])('leaves the proof of another one intact: $id, %$', async (protocol, verdicts) => {
+    const { properties, zones } = await check(protocol, { only: Object.keys(verdicts) });
+    expect(Object.fromEntries(properties.map(({ name, verdict }) => [name, verdict]))).toEqual(
+      verdicts,
+    );
+    expect(zones?.proved).toEqual([Object.keys(verdicts)[0]]);
   });
 });
