@@ -286,7 +286,7 @@ export function deadClientOf(
 
 /** The clients whose replies are lost in this context of a process: see `ServerTraits`. */
 export function unansweredClientsOf(
-  { server, rules }: { readonly server?: ServerTraits; readonly rules?: ServerVersion },
+  { server, rules }: { readonly server?: ServerTraits; readonly rules?: ServerVersion | undefined },
   context: unknown,
 ): readonly ProcessId[] {
   return rules === undefined ? (server?.unansweredIn?.(context as never) ?? []) : [];

@@ -1,5 +1,5 @@
 /** A check of several properties decides whatever separate checks would. */
-import { check, defineProtocol, role, type Protocol } from 'faultline';
+import { check, defineProtocol, role, type Protocol, type View } from 'faultline';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine } from 'xstate';
 
@@ -19,7 +19,7 @@ const versions: Protocol = defineProtocol({
     ),
   }),
   properties: ({ invariant, reachable, stepInvariant }) => {
-    const of = (view) => view.process('store').context;
+    const of = (view: View) => view.process('store').context as { version: number; cached: number };
     return {
       behind: invariant('the cache is never ahead', (view) => of(view).cached <= of(view).version),
       far: reachable('a version is 3', (view) => of(view).version * of(view).version === 9),

@@ -55,15 +55,16 @@ export function withLateExpiries(
     ].flat(),
   };
   const always = { guard: ({ context }: Step) => endedIn(context).length > 0, actions: forget };
+  const withReaping = (context: WithOverdue) => [
+    ...stimuliIn(context),
+    ...(context.overdue ?? []).map((lease) => ({ type: 'reap', lease })),
+  ];
   const { chart, stimuliOf, chooseStimuli } = role(
     alterChart(own.chart.provide({ actions: { endLease } }), {
       states: { serving: { on, always } },
     }),
     {
-      stimuli: ({ context }: { context: WithOverdue }) => [
-        ...stimuliIn(context),
-        ...(context.overdue ?? []).map((lease) => ({ type: 'reap', lease })),
-      ],
+      stimuli: ({ context }) => withReaping(context as WithOverdue),
     },
   );
   return { chart, stimuliOf, chooseStimuli, failures: [...(own.failures ?? []), 'reap'] };
