@@ -1,11 +1,11 @@
 /**
- * Writes that commit after their client has got `connectionLoss`. The leader may have proposed such
+ * Writes that commit after their connection has broken. The leader may have proposed such
  * a write already, so the client's next read can miss it.
  *
  * Source: Apache ZooKeeper 2022, "Programmer's Guide", "Consistency Guarantees".
  */
 import { alterChart, type Received } from '#faultline';
-import { isAlike, runsLate } from '#faultline/internal';
+import { isAlike, pendingCopiesMax } from '#faultline/internal';
 import {
   assign,
   enqueueActions,
@@ -22,7 +22,7 @@ export const writeTypes: readonly string[] = ['create', 'delete', 'setData', 'mu
 
 type Proposal = NonNullable<Session['proposals']>[number];
 
-/** What remains in flight of a write whose loss the client library has reported. */
+/** What remains in flight of a write that its client library has given up on. */
 type PendingWrite = Received<{ readonly type: 'pendingWrite'; readonly request: Proposal }>;
 
 /** The leader commits a proposal of a session. Its older proposals are lost. */
@@ -45,10 +45,8 @@ interface Step<Event extends EventObject> {
 export function withProposals(chart: AnyStateMachine, deposedLeader: boolean): AnyStateMachine {
   const settlingTypes = deposedLeader ? writeTypes : [...writeTypes, 'sync'];
   const settles = ({ context, event }: Step<EventObject & api.InSession>) =>
-    settlingTypes.includes(event.type) &&
-    !runsLate(event) &&
-    proposalsOf(context, event.session).length > 0;
-  const on = { pendingWrite: { guard: isNew, actions: propose }, commit: { actions: commit } };
+    settlingTypes.includes(event.type) && proposalsOf(context, event.session).length > 0;
+  const on = { pendingWrite: { guard: mayPropose, actions: propose }, commit: { actions: commit } };
   return alterChart(chart, {
     states: { serving: { on, always: { guard: settles, actions: settle } } },
   });
@@ -66,10 +64,9 @@ export function commitSentence({ event }: Step<Commit>): string {
   return `a pending write of session ${event.session} commits`;
 }
 
-/** Equal proposals count as one, so that a client that retries forever has finitely many states. */
-function isNew({ context, event: { request, from } }: Step<PendingWrite>): boolean {
-  const known = proposalsOf(context, request.session);
-  return isOpen(context, { ...request, from }) && !known.some((one) => isAlike(one, request));
+function mayPropose({ context, event: { request, from } }: Step<PendingWrite>): boolean {
+  const copies = proposalsOf(context, request.session).filter((one) => isAlike(one, request));
+  return isOpen(context, { ...request, from }) && copies.length < pendingCopiesMax;
 }
 
 const propose = assign(({ context, event: { request } }: Step<PendingWrite>) =>

@@ -69,7 +69,7 @@ export interface EnsembleOptions<Value = string> {
   /**
    * Whether a session's server can lag behind the leader, as it can by default. If not, there are
    * fewer states, and you assume that every read is current, that a write fires all its watches at
-   * once and never commits after `connectionLoss`, and that a session's ephemeral nodes are deleted from the oldest.
+   * once and never commits after its loss, and that a session's ephemeral nodes are deleted from the oldest.
    */
   readonly staleReads?: boolean;
   /**

@@ -46,7 +46,7 @@ export interface Session {
    */
   readonly backlog?: readonly Transaction[];
   /**
-   * The writes that can still commit although the client has got `connectionLoss`, from the oldest.
+   * The writes that can still commit although their connection has broken, from the oldest.
    * Absent if there are none.
    */
   readonly proposals?: readonly (api.Create | api.Delete | api.SetData | api.Multi)[];

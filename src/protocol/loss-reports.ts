@@ -19,7 +19,13 @@ import {
 } from './server-crashes.ts';
 import { serverTraits } from './server.ts';
 
-type Wiring = Pick<Model, 'network' | 'processes'>;
+type Wiring = Pick<Model, 'network' | 'faults' | 'processes'>;
+
+/**
+ * How many equal writes of a client can be pending. A client can lose any number while a server is
+ * down, so without a limit, its retries would have infinitely many states.
+ */
+export const pendingCopiesMax = 2;
 
 /** The message that tells a client that the network has lost this one, if the client gets any. */
 export function networkLossReport(model: Wiring, message: Envelope): Envelope | undefined {
@@ -35,7 +41,7 @@ export function networkLossReport(model: Wiring, message: Envelope): Envelope | 
 
 /**
  * The message that takes the place of a lost request, if the server may have begun to run that
- * request. Equal ones count as one, so that a client that retries forever has finitely many states.
+ * request.
  *
  * @param queue - The messages of the request's queue.
  */
@@ -44,12 +50,16 @@ export function remainderOf(
   lost: Envelope,
   queue: readonly (TypedEvent & { readonly request?: unknown })[],
 ): (TypedEvent & { readonly to: ProcessId }) | undefined {
+  if (!mayRunAfterLoss(model, lost)) return undefined;
   const { from: _from, to, ...request } = lost;
-  const isPending = reportingConnection(model, to)?.pendingTypes?.includes(lost.type) === true;
-  if (!isPending || networkLossReport(model, lost) === undefined) return undefined;
   const remainder = { type: pendingWrite, to, request };
-  const isKnown = queue.some((one) => one.type === pendingWrite && isAlike(one.request, request));
-  return isKnown ? undefined : remainder;
+  const copies = queue.filter((one) => one.type === pendingWrite && isAlike(one.request, request));
+  return copies.length < pendingCopiesMax ? remainder : undefined;
+}
+
+function mayRunAfterLoss(model: Wiring, request: Envelope): boolean {
+  const { pendingTypes = [] } = reportingConnection(model, request.to) ?? {};
+  return pendingTypes.includes(request.type) && !('fromEarlierLife' in request);
 }
 
 /** Whether a message is a report, which passes a partition, and is never lost or duplicated. */
@@ -57,9 +67,15 @@ export function isLossReport(model: Wiring, { from, type }: Omit<Envelope, 'to'>
   return type === reportingConnection(model, from)?.lossEvent;
 }
 
-/** Whether a message is a report, or gets one if it is lost. A partition drops neither kind. */
+/** Whether a partition loses this message in a step of its own, which can leave other messages. */
+export function canBeCutOff(model: Wiring, message: Envelope): boolean {
+  if (networkLossReport(model, message) !== undefined) return true;
+  return model.faults.partition?.messages === 'dropped' && mayRunAfterLoss(model, message);
+}
+
+/** Whether a message is a report, or is lost in a step of its own. A partition drops neither kind. */
 export function isNeverLostSilently(model: Wiring, message: Envelope): boolean {
-  return isLossReport(model, message) || networkLossReport(model, message) !== undefined;
+  return isLossReport(model, message) || canBeCutOff(model, message);
 }
 
 /**

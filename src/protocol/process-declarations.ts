@@ -155,13 +155,20 @@ function crashingRoles(crash: Faults['crash'], roles: RoleRecord): readonly stri
   );
 }
 
-/** Whether the network can break a connection, and some chart handles the server's report. */
-function hearsOfNetworkLosses(
+/**
+ * Whether it matters that the network breaks a connection: a lost write can still commit, or some
+ * chart handles the report.
+ */
+function noticesNetworkLosses(
   { network, faults }: ServerEnvironment,
-  { lossEvent: type }: ConnectionTraits,
+  { lossEvent: type, pendingTypes }: ConnectionTraits,
   roles: RoleRecord,
 ): boolean {
-  if (type === undefined || limitOf(network.loss) + limitOf(faults.partition) === 0) return false;
+  const mayLose = limitOf(network.loss) > 0;
+  const mayPart = limitOf(faults.partition) > 0;
+  if (pendingTypes && (mayLose || (mayPart && faults.partition!.messages === 'dropped')))
+    return true;
+  if (type === undefined || !(mayLose || mayPart)) return false;
   return Object.values(roles).some(({ chart }) => chart.events.includes(type));
 }
 
@@ -175,7 +182,7 @@ function connectionOf(environment: ServerEnvironment, name: string, roles: RoleR
   const { connection } = server;
   const mayCrash = crashingRoles(environment.faults.crash, roles).includes(name);
   if (rules === undefined && !hasEarlierRules(roles[name]!)) {
-    const mayBreak = mayCrash || hearsOfNetworkLosses(environment, connection, roles);
+    const mayBreak = mayCrash || noticesNetworkLosses(environment, connection, roles);
     return mayBreak ? { ...connection, reportsNetworkLosses: true } : undefined;
   }
   if (!mayCrash) return undefined;

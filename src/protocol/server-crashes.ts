@@ -50,7 +50,7 @@ export interface ConnectionTraits {
   /** Whether the library also reports what the network loses: see `loss-reports.ts`. */
   readonly reportsNetworkLosses?: boolean;
   /**
-   * The types of the requests that can still take effect after the report of their loss. The server
+   * The types of the requests that can still take effect after their connection has broken. The server
    * gets such a request as a {@link pendingWrite}.
    */
   readonly pendingTypes?: readonly string[];
@@ -76,7 +76,7 @@ export const requestField = '$request';
 
 /**
  * What a client library does about a message that a crash has lost: nothing, or it sends the
- * request again. With `cutOff`, it reports a message that a partition holds as lost.
+ * request again. With `cutOff`, it gives up on a message that a partition holds.
  */
 export type CrashLoss = 'lost' | 'resent' | 'cutOff';
 

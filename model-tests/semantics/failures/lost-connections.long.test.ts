@@ -293,7 +293,11 @@ describe('A client of ZooKeeper gets connectionLoss', () => {
   it('in a crash, for a write that commits after the next read', async () => {
     const under = (client: object, time?: Time) =>
       withClient(server, client, restartOf('server'), time);
-    await expectNewBug(under(looking([])), 'beforeUncertainSessions');
+    const old = withServerVersion(under(looking([])), 'beforeUncertainSessions');
+    expect([checkSync(old).verdict, await verdictOn(under(looking([])))]).toEqual([
+      'holds',
+      'violated',
+    ]);
     expect(verdictOfZones(under(looking([]), timed))).toBe('violated');
     expect(await verdictOn(under(looking([{ type: 'sync' }])))).toBe('holds');
   });
@@ -423,6 +427,25 @@ describe('A client of ZooKeeper gets connectionLoss', () => {
     });
     const protocol = under(client, timed);
     expect([await verdictOn(protocol), verdictOfZones(protocol)]).toEqual(['violated', 'violated']);
+  });
+
+  it.each([
+    ['loss', lossy],
+    ['a partition', parted({ max: 1, messages: 'dropped' })],
+    [
+      'a crash',
+      (client: object, time?: Time) => withClient(server, client, restartOf('server'), time),
+    ],
+  ])('or only its own timeout after %s, and its write can still commit', async (_, under) => {
+    const exists = ask({ type: 'exists', path });
+    const client = chartOf({
+      creating: { entry: create, after: { 2000: 'looking' }, on: { created: 'done' } },
+      looking: { entry: exists, on: { noNode: 'sure' } },
+      sure: { entry: exists, on: { stat: 'wrong' } },
+    });
+    const old = withServerVersion(under(client), 'beforeUncertainSessions');
+    expect([checkSync(old).verdict, await verdictOn(under(client))]).toEqual(['holds', 'violated']);
+    expect(verdictOfZones(under(client, timed))).toBe('violated');
   });
 
   it('in a trace whose loss an option has added', () => {

@@ -2,7 +2,12 @@
  * The moves and effects by which a crash or the network ends the connections of a ready-made
  * server: see `server-crashes.ts` and `loss-reports.ts`.
  */
-import { networkLossReport, remainderOf, reportIndex } from '../../protocol/loss-reports.ts';
+import {
+  canBeCutOff,
+  networkLossReport,
+  remainderOf,
+  reportIndex,
+} from '../../protocol/loss-reports.ts';
 import {
   lossReport,
   lostReplies,
@@ -65,7 +70,7 @@ export function crashLossMoves(
       if (loss === 'lost') {
         const reporting = reportingEffects(stateSlots, to, from, reports[at]);
         const move = losing(at, loss, [isDown, ...stateSlots.suspectAt(from, [to]), ...reporting]);
-        return { ...move, own: withoutRequest(stateSlots, channelSlot, value, at) };
+        return { ...move, own: withoutMessage(stateSlots, channelSlot, value, at) };
       }
       const later = [...items.toSpliced(at, 1), stateSlots.messageTable.itemOf(messages[at]!)];
       const own = stateSlots.queueValue(slot, channel.holding(value, later));
@@ -108,8 +113,8 @@ export function cutOffMoves(
   const [server, client] = model.processes[from]!.server ? [from, to] : [to, from];
   const messages = channel.items(value).map((item) => messageTable.messageOf(item));
   return messages.flatMap((message, at) => {
-    const loss = reportedLoss(stateSlots, queue, value, at);
-    if (loss === undefined) return [];
+    if (!canBeCutOff(model, messageTable.envelope(message))) return [];
+    const loss = networkLoss(stateSlots, queue, value, at);
     const place = messages.indexOf(message) < at ? at + 1 : undefined;
     const effects = [
       onlyIfApart(stateSlots, client, server),
@@ -122,20 +127,21 @@ export function cutOffMoves(
 
 /**
  * The channel after the network has lost its item at index `at`, and the effects that tell the
- * client. Undefined if the client gets no report.
+ * client, if it gets a report.
  */
-export function reportedLoss(
+export function networkLoss(
   stateSlots: StateSlots,
   queue: ChannelSlot,
   value: number,
   at: number,
-): Pick<Move, 'own' | 'effects'> | undefined {
+): Pick<Move, 'own' | 'effects'> {
   const { slot, from, to, channel } = queue;
   const { messageTable, model } = stateSlots;
   const items = channel.items(value);
   const lost = messageTable.envelope(messageTable.messageOf(items[at]!));
   const found = networkLossReport(model, lost);
-  if (found === undefined) return undefined;
+  if (found === undefined)
+    return { own: withoutMessage(stateSlots, queue, value, at), effects: [] };
   const { from: server, ...report } = found;
   const isReply = server === lost.from;
   const item = messageTable.itemOf(messageTable.number(isReply ? from : to, report));
@@ -151,11 +157,11 @@ export function reportedLoss(
       ? other
       : stateSlots.queueValue(replySlot, replies.holding(other, reported(replies.items(other)))),
   );
-  return { own: withoutRequest(stateSlots, queue, value, at), effects: [reporting] };
+  return { own: withoutMessage(stateSlots, queue, value, at), effects: [reporting] };
 }
 
-/** The value of a channel's slot after the request at index `at` is lost: see `remainderOf`. */
-function withoutRequest(
+/** The value of a channel's slot after the message at index `at` is lost: see `remainderOf`. */
+function withoutMessage(
   stateSlots: StateSlots,
   { slot, from, channel }: ChannelSlot,
   value: number,

@@ -10,7 +10,7 @@ import { sameSlots } from '../explore/transition-system.ts';
 import type { ActionTable } from './action-table.ts';
 import type { ClockMove } from './time/clock.ts';
 import { isClosingItem, overtakingMoves, reopeningEffects } from './connections.ts';
-import { crashLossMoves, cutOffMoves, reportedLoss } from './crash-losses.ts';
+import { crashLossMoves, cutOffMoves, networkLoss } from './crash-losses.ts';
 import type { Channel } from './network.ts';
 import type { ProcessSteps } from './process-steps.ts';
 import { disabled, type Operator } from './slot-tables.ts';
@@ -487,6 +487,7 @@ export class ChannelMoves {
     const messages = items.map((item) => messageTable.messageOf(item));
     const kinds = this.#steps.messageFaults(to);
     stateSlots.inboxes.sizes.queueFaults += kinds.length * items.length;
+    const mayBreak = [queue.from, queue.to].some((end) => model.processes[end]!.server?.connection);
     const moves: Move[] = [
       ...crashLossMoves(this.#steps, queue, value),
       ...cutOffMoves(this.#steps, queue, value),
@@ -507,7 +508,8 @@ export class ChannelMoves {
         const next = (queues[kind] ??= queueAfter[kind](channel, value, at));
         const action = actions.message(kind, message, place);
         const effects = (this.#faultEffects[action] ??= this.#effectsOf(kind, message, to));
-        const loss = kind === 'drop' ? reportedLoss(stateSlots, queue, value, at) : undefined;
+        const loss =
+          kind === 'drop' && mayBreak ? networkLoss(stateSlots, queue, value, at) : undefined;
         if (loss) moves.push({ own: loss.own, action, effects: [...effects, ...loss.effects] });
         else moves.push({ own: stateSlots.queueValue(slot, next), action, effects });
       }

@@ -179,8 +179,8 @@ export class ZoneSearch implements SlicedSearch {
   }
 
   #restartIfHindered(): void {
-    const { obstacle, hindering, unfollowed, open } = this.#run;
-    if (obstacle === undefined || hindering.size === 0) return;
+    const { obstacle, proof, hindering, unfollowed, open } = this.#run;
+    if (obstacle === undefined || proof !== undefined || hindering.size === 0) return;
     if (open.keys().every((name) => hindering.has(name))) return;
     const run = new ZoneRun(this.#model, undefined, false, new Map([...unfollowed, ...hindering]));
     this.#runs.push(run);
