@@ -1,7 +1,8 @@
 /** A check of several properties decides whatever separate checks would. */
-import { check, defineProtocol, role, type Protocol, type View } from 'faultline';
+import { check, defineProtocol, role, type Protocol } from 'faultline';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine } from 'xstate';
+import type { View } from '../../../src/protocol/view.ts';
 
 /** A writer whose version rises forever, and a cache that copies it. */
 const versions: Protocol = defineProtocol({
