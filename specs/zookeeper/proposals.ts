@@ -5,7 +5,7 @@
  * Source: Apache ZooKeeper 2022, "Programmer's Guide", "Consistency Guarantees".
  */
 import { alterChart, type Received } from '#faultline';
-import { isAlike, pendingCopiesMax } from '#faultline/internal';
+import { pendingCopiesMax } from '#faultline/internal';
 import {
   assign,
   enqueueActions,
@@ -65,7 +65,9 @@ export function commitSentence({ event }: Step<Commit>): string {
 }
 
 function mayPropose({ context, event: { request, from } }: Step<PendingWrite>): boolean {
-  const copies = proposalsOf(context, request.session).filter((one) => isAlike(one, request));
+  const copies = proposalsOf(context, request.session).filter(
+    (one) => JSON.stringify(one) === JSON.stringify(request),
+  );
   return isOpen(context, { ...request, from }) && copies.length < pendingCopiesMax;
 }
 

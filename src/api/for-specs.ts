@@ -17,7 +17,6 @@ export { lesson, reaches, violates } from '../traces/lessons/lesson.ts';
 export { asServer } from '../protocol/server.ts';
 export { runsLate, openConnection } from '../protocol/late-requests.ts';
 export { pendingCopiesMax } from '../protocol/loss-reports.ts';
-export { isAlike } from '../protocol/plain-data.ts';
 export { tiesField, tiesIn, withTies } from '../protocol/ties.ts';
 export { requireShape, shape } from '../protocol/shape.ts';
 export { assignmentOf, eventsEmittedBy } from '../engine/xstate.ts';

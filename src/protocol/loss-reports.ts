@@ -50,16 +50,22 @@ export function remainderOf(
   lost: Envelope,
   queue: readonly (TypedEvent & { readonly request?: unknown })[],
 ): (TypedEvent & { readonly to: ProcessId }) | undefined {
-  if (!mayRunAfterLoss(model, lost)) return undefined;
+  const { pendingTypes = [] } = reportingConnection(model, lost.to) ?? {};
+  if (!pendingTypes.includes(lost.type) || 'fromEarlierLife' in lost) return undefined;
   const { from: _from, to, ...request } = lost;
   const remainder = { type: pendingWrite, to, request };
   const copies = queue.filter((one) => one.type === pendingWrite && isAlike(one.request, request));
   return copies.length < pendingCopiesMax ? remainder : undefined;
 }
 
-function mayRunAfterLoss(model: Wiring, request: Envelope): boolean {
-  const { pendingTypes = [] } = reportingConnection(model, request.to) ?? {};
-  return pendingTypes.includes(request.type) && !('fromEarlierLife' in request);
+/**
+ * The message that takes the place of a request which is in flight when a partition begins to drop
+ * messages. A permanent partition leaves none, since the client can't read afterward.
+ */
+export function remainderInPartition(
+  ...[model, lost, queue]: Parameters<typeof remainderOf>
+): ReturnType<typeof remainderOf> {
+  return model.faults.partition?.heal === false ? undefined : remainderOf(model, lost, queue);
 }
 
 /** Whether a message is a report, which passes a partition, and is never lost or duplicated. */
@@ -67,15 +73,9 @@ export function isLossReport(model: Wiring, { from, type }: Omit<Envelope, 'to'>
   return type === reportingConnection(model, from)?.lossEvent;
 }
 
-/** Whether a partition loses this message in a step of its own, which can leave other messages. */
-export function canBeCutOff(model: Wiring, message: Envelope): boolean {
-  if (networkLossReport(model, message) !== undefined) return true;
-  return model.faults.partition?.messages === 'dropped' && mayRunAfterLoss(model, message);
-}
-
-/** Whether a message is a report, or is lost in a step of its own. A partition drops neither kind. */
+/** Whether a message is a report, or gets one if it is lost. A partition drops neither kind. */
 export function isNeverLostSilently(model: Wiring, message: Envelope): boolean {
-  return isLossReport(model, message) || canBeCutOff(model, message);
+  return isLossReport(model, message) || networkLossReport(model, message) !== undefined;
 }
 
 /**

@@ -76,7 +76,7 @@ export const requestField = '$request';
 
 /**
  * What a client library does about a message that a crash has lost: nothing, or it sends the
- * request again. With `cutOff`, it gives up on a message that a partition holds.
+ * request again. With `cutOff`, it reports a message that a partition holds as lost.
  */
 export type CrashLoss = 'lost' | 'resent' | 'cutOff';
 

@@ -4,6 +4,7 @@
  */
 import {
   checkSync,
+  checkText,
   defaultFairness,
   defineProtocol,
   replayTrace,
@@ -22,6 +23,7 @@ import { describe, expect, it } from 'vitest';
 import { createMachine } from 'xstate';
 import type { EventData, Role } from '#faultline/internal';
 import type { ServerVersion } from '../../../src/protocol/server.ts';
+import { plainPalette } from '../../../src/report/text-layout.ts';
 import { withServerVersion } from '../../../src/traces/files/earlier-servers.ts';
 import { linkIn } from '../../../src/traces/files/link.ts';
 import { linkTextTo, traceOfLink } from '../../../src/traces/files/trace-link.ts';
@@ -446,6 +448,28 @@ describe('A client of ZooKeeper gets connectionLoss', () => {
     const old = withServerVersion(under(client), 'beforeUncertainSessions');
     expect([checkSync(old).verdict, await verdictOn(under(client))]).toEqual(['holds', 'violated']);
     expect(verdictOfZones(under(client, timed))).toBe('violated');
+    expect(
+      checkText(checkSync(under(client)), {
+        columns: 1000,
+        unicode: true,
+        palette: plainPalette,
+        seconds: 0,
+      }),
+    ).toContain('a pending write of session 1 commits');
+  });
+
+  it.each([
+    ['loss', lossy],
+    ['a partition', parted({ max: 1, messages: 'dropped' })],
+  ])('or repeats its write after %s, and zones still prove it right', (_, under) => {
+    const client = chartOf({
+      creating: {
+        entry: create,
+        after: { 3000: { target: 'creating', reenter: true } },
+        on: { '*': 'done' },
+      },
+    });
+    expect(verdictOfZones(under(client, timed))).toBe('holds');
   });
 
   it('in a trace whose loss an option has added', () => {

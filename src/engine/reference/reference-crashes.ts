@@ -13,7 +13,7 @@ import {
   type CrashLoss,
 } from '../../protocol/server-crashes.ts';
 import { serverTraits } from '../../protocol/server.ts';
-import { canBeCutOff } from '../../protocol/loss-reports.ts';
+import { networkLossReport } from '../../protocol/loss-reports.ts';
 import type { EventData } from '../system/action.ts';
 import { isClosed, isClosing } from './reference-servers.ts';
 import {
@@ -120,9 +120,9 @@ function lostInPartition(
   state: ReferenceState,
   queued: ReferenceMessage,
 ): ReferenceState | undefined {
-  if (!canBeCutOff(model, addressed(queued))) return undefined;
-  const { from, to } = queued;
-  const [server, client] = serverTraits(model, from) ? [from, to] : [to, from];
+  const report = networkLossReport(model, addressed(queued));
+  if (report === undefined) return undefined;
+  const { from: server, to: client } = report;
   if (!isCut(state, client, server) && !isCut(state, server, client)) return undefined;
   return suspecting(model, lostInNetwork(model, state, queued), client, server);
 }

@@ -3,8 +3,9 @@ import { partitionsOf, separates, type Partition } from '../../protocol/faults.t
 import type { Model } from '../../protocol/model.ts';
 import { durablePart, emptyDisk, restartInput } from '../../protocol/role.ts';
 import { transportedCopy } from '../../protocol/values/copies.ts';
-import { isNeverLostSilently } from '../../protocol/loss-reports.ts';
+import { isNeverLostSilently, remainderInPartition } from '../../protocol/loss-reports.ts';
 import { withResends } from './reference-crashes.ts';
+import { newMessage, queueFor } from './reference-network.ts';
 import { sessionsAt } from './reference-failures.ts';
 import { isClosing, stillOverdue, timersWhileDown } from './reference-servers.ts';
 import { orphansAfterCrash, sortedSessions } from '../system/sessions.ts';
@@ -119,9 +120,17 @@ export function partitioned(
     !separates(partition, one.from, one.to) ||
     isClosing(model, one);
   // Accurate timers already stop waiting for a message that may still be reported as lost.
-  const inFlight = state.inFlight.filter(
-    (one) => isKept(one) || isNeverLostSilently(model, addressed(one)),
-  );
+  const inFlight: ReferenceMessage[] = [];
+  for (const one of state.inFlight) {
+    if (isKept(one) || isNeverLostSilently(model, addressed(one))) {
+      inFlight.push(one);
+      continue;
+    }
+    const queue = queueFor(model, { ...state, inFlight }, one).map(({ message }) => message);
+    const remainder = remainderInPartition(model, addressed(one), queue);
+    if (remainder)
+      inFlight.push({ ...newMessage(model, one.from, { ...remainder }), due: one.due });
+  }
   const parted = { ...state, partition, inFlight };
   const next = state.inFlight
     .filter((queued) => !isKept(queued))

@@ -43,7 +43,7 @@ export type Action =
       /**
        * Present if the crash of a ready-made server drops the message, which takes no budget. With
        * `resent`, the client library sends the request again. With `cutOff`, a partition drops the
-       * message instead.
+       * message instead, and the client library reports that.
        */
       readonly inCrash?: CrashLoss;
     }

@@ -3,8 +3,9 @@
  * server: see `server-crashes.ts` and `loss-reports.ts`.
  */
 import {
-  canBeCutOff,
+  isNeverLostSilently,
   networkLossReport,
+  remainderInPartition,
   remainderOf,
   reportIndex,
 } from '../../protocol/loss-reports.ts';
@@ -113,7 +114,7 @@ export function cutOffMoves(
   const [server, client] = model.processes[from]!.server ? [from, to] : [to, from];
   const messages = channel.items(value).map((item) => messageTable.messageOf(item));
   return messages.flatMap((message, at) => {
-    if (!canBeCutOff(model, messageTable.envelope(message))) return [];
+    if (networkLossReport(model, messageTable.envelope(message)) === undefined) return [];
     const loss = networkLoss(stateSlots, queue, value, at);
     const place = messages.indexOf(message) < at ? at + 1 : undefined;
     const effects = [
@@ -174,6 +175,26 @@ function withoutMessage(
   if (remainder === undefined) return stateSlots.queueValue(slot, channel.without(value, at));
   const item = messageTable.itemLike(items[at]!, messageTable.number(from, remainder));
   return stateSlots.queueValue(slot, channel.holding(value, items.with(at, item)));
+}
+
+/** The items of a channel that are left when a partition begins to drop its messages. */
+export function itemsLeftByPartition(
+  stateSlots: StateSlots,
+  { from, channel }: ChannelSlot,
+  value: number,
+): readonly number[] {
+  const { messageTable, model } = stateSlots;
+  const left: number[] = [];
+  for (const item of channel.items(value)) {
+    const message = messageTable.envelope(messageTable.messageOf(item));
+    if (isClosingItem(stateSlots, item) || isNeverLostSilently(model, message)) {
+      left.push(item);
+      continue;
+    }
+    const remainder = remainderInPartition(model, message, eventsOf(stateSlots, left));
+    if (remainder) left.push(messageTable.itemLike(item, messageTable.number(from, remainder)));
+  }
+  return left;
 }
 
 /** An effect that only tests the state: a partition must block either direction of a connection. */

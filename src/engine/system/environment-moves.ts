@@ -4,13 +4,13 @@
  */
 import { canFail, faultKinds, faultKindsOn, type FaultKindOn } from '../../protocol/faults.ts';
 import { isConnection } from '../../protocol/server.ts';
-import { isLossReport, isNeverLostSilently } from '../../protocol/loss-reports.ts';
+import { isLossReport } from '../../protocol/loss-reports.ts';
 import { suspicionsAtCut } from './accurate-timeouts.ts';
 import { sameSlots } from '../explore/transition-system.ts';
 import type { ActionTable } from './action-table.ts';
 import type { ClockMove } from './time/clock.ts';
 import { isClosingItem, overtakingMoves, reopeningEffects } from './connections.ts';
-import { crashLossMoves, cutOffMoves, networkLoss } from './crash-losses.ts';
+import { crashLossMoves, cutOffMoves, itemsLeftByPartition, networkLoss } from './crash-losses.ts';
 import type { Channel } from './network.ts';
 import type { ProcessSteps } from './process-steps.ts';
 import { disabled, type Operator } from './slot-tables.ts';
@@ -325,16 +325,15 @@ function partitionEffects(
   });
   // A channel needs to know about a partition only if messages are dropped or have a due time.
   if (!drops && model.time.delayMax === undefined) return [...processEffects, ...silences];
-  const staysInFlight = (item: number) =>
-    !(begins && drops) ||
-    isClosingItem(stateSlots, item) ||
-    isNeverLostSilently(model, messageTable.envelope(messageTable.messageOf(item)));
   const cut = channels
     .filter(({ from, to }) => stateSlots.isCut(partition, from, to))
-    .map(({ slot, channel }) =>
-      stateSlots.effect(words, slot, (value) =>
-        stateSlots.queueValue(slot, channel.cut(value, begins, staysInFlight)),
-      ),
+    .map((queue) =>
+      stateSlots.effect(words, queue.slot, (value) => {
+        const { slot, channel } = queue;
+        const items =
+          begins && drops ? itemsLeftByPartition(stateSlots, queue, value) : channel.items(value);
+        return stateSlots.queueValue(slot, channel.cut(value, begins, items));
+      }),
     );
   return [...processEffects, ...silences, ...suspicions, ...cut];
 }

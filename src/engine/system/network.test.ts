@@ -187,12 +187,12 @@ describe('Channel', () => {
   it('keeps or loses its messages when partitioned', () => {
     const channel = new Channel(new MessageTable([]));
     const queue = channel.push(0, 4);
-    const held = channel.cut(queue, true, () => true);
+    const held = channel.cut(queue, true, channel.items(queue));
     expect([channel.isCut(held), channel.items(held)]).toEqual([true, [4]]);
-    expect(channel.cut(held, false, () => true)).toBe(queue);
-    const dropped = channel.cut(queue, true, () => false);
+    expect(channel.cut(held, false, channel.items(held))).toBe(queue);
+    const dropped = channel.cut(queue, true, []);
     expect(channel.items(dropped)).toEqual([]);
-    expect(channel.cut(dropped, false, () => true)).toBe(0);
+    expect(channel.cut(dropped, false, [])).toBe(0);
   });
 
   it('lets time pass until a deliverable message is due', () => {
@@ -202,7 +202,7 @@ describe('Channel', () => {
     expect(channel.items(due).map((item) => messageTable.ticksLeft(item))).toEqual([0]);
     expect(channel.tickLater(due)).toBe(-1);
     for (const waiting of [
-      channel.cut(due, true, () => true),
+      channel.cut(due, true, channel.items(due)),
       channel.withReceiverStopped(due, true),
     ]) {
       expect(channel.tickLater(waiting)).toBe(waiting);

@@ -441,11 +441,11 @@ export class Channel {
   /**
    * The channel after a partition that blocks it begins or heals.
    *
-   * @param isKept - Whether an item stays in the channel. Otherwise it is dropped.
+   * @param items - The items that are left in the channel.
    */
-  cut(value: number, cut: boolean, isKept: (item: number) => boolean): number {
-    const { items, receiverStopped, closed } = this.#contents[value]!;
-    return this.#intern({ items: items.filter(isKept), cut, receiverStopped, closed });
+  cut(value: number, cut: boolean, items: readonly number[]): number {
+    const { receiverStopped, closed } = this.#contents[value]!;
+    return this.#intern({ items, cut, receiverStopped, closed });
   }
 
   /** The empty channel after its connection is closed (`true`), or a new one is open (`false`). */

@@ -26,7 +26,6 @@ import {
   serverTraits,
 } from '../../protocol/server.ts';
 import {
-  canBeCutOff,
   isLossReport,
   isNeverLostSilently,
   networkLossReport,
@@ -195,14 +194,14 @@ export class LiveNetwork {
       this.#resend(this.#run.findProcess(from), server, { kind: 'message', type: body.type, body });
   }
 
-  /** The messages that a client library can give up on, because of the partition. */
+  /** The messages that a client library can report as lost, because of the partition. */
   listPartitionLosses(): readonly LostInCrash[] {
     if (this.partition === undefined) return [];
     return this.inFlight.flatMap((message) => {
       const { from, process: to } = message;
       const isApart = this.isCut(from, to) || this.isCut(to, from);
-      const isAtRisk = isApart && canBeCutOff(this.#model, addressedEventOf(message));
-      return isAtRisk ? { message, loss: 'cutOff' as const } : [];
+      const isReported = isApart && networkLossReport(this.#model, addressedEventOf(message));
+      return isReported ? { message, loss: 'cutOff' as const } : [];
     });
   }
 

@@ -159,7 +159,7 @@ const action = z
       ...delivery,
       inCrash: described(
         z.exactOptional(z.enum(['lost', 'resent', 'cutOff'])),
-        'Present if the crash of a server drops the message. With "resent", its request is sent again. With "cutOff", a partition drops it instead.',
+        'Present if the crash of a server drops the message. With "resent", its request is sent again. With "cutOff", a partition drops it instead, and the client is notified.',
       ),
     }),
     timeout,
