@@ -25,7 +25,8 @@ const versions: Protocol = defineProtocol({
       behind: invariant('the cache is never ahead', (view) => of(view).cached <= of(view).version),
       far: reachable('a version is 3', (view) => of(view).version * of(view).version === 9),
       parity: stepInvariant('a write changes the parity', (before, after) => {
-        const [old, next] = [of(before).version, of(after).version];
+        const old = of(before).version;
+        const next = of(after).version;
         return old === next || old % 2 !== next % 2;
       }),
     };
@@ -58,11 +59,11 @@ const lease: Protocol = defineProtocol({
   properties: ({ invariant }) => ({
     valid: invariant('the lease is valid', (view) => {
       const { now, context } = view.process('holder');
-      return now! < context.until;
+      return now < context.until;
     }),
     root: invariant('its age has a root', (view) => {
       const { now, context } = view.process('holder');
-      return Math.sqrt(now! - context.since) >= 0;
+      return Math.sqrt(now - context.since) >= 0;
     }),
   }),
 });

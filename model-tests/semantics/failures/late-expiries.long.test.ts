@@ -4,6 +4,7 @@ import { etcd, reads, unguarded } from 'faultline/specs/etcd';
 import { ensemble } from 'faultline/specs/zookeeper';
 import { describe, expect, it } from 'vitest';
 import type { EventData } from '#faultline/internal';
+import { doubtsAbout } from '../../../src/check/doubts.ts';
 import { withServerVersion } from '../../../src/traces/files/earlier-servers.ts';
 import { verdictOfZones, verdictOn } from './every-interpreter.ts';
 import { restartOf, withClient } from './restarting-clients.ts';
@@ -57,6 +58,16 @@ describe('A lease of etcd that no library renews', () => {
       waiting({ ttl: 3000, waitMs: 3000 }, [reads(2, ['job'])], isMissing),
       'violated',
     );
+  });
+
+  it('causes no warning if it never expires', () => {
+    const idle = withClient(
+      etcd(),
+      { context: { hasRun: true }, initial: 'idle', states: { idle: {}, wrong: {} } },
+      {},
+      timed,
+    );
+    expect(JSON.stringify(doubtsAbout(checkSync(idle)))).not.toContain('overdue');
   });
 
   it('ends at once if it is revoked', async () => {

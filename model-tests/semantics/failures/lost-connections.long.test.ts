@@ -455,21 +455,27 @@ describe('A client of ZooKeeper gets connectionLoss', () => {
         palette: plainPalette,
         seconds: 0,
       }),
-    ).toContain('a pending write of session 1 commits');
+    ).toContain('pending create /leader');
   });
 
   it.each([
     ['loss', lossy],
     ['a partition', parted({ max: 1, messages: 'dropped' })],
-  ])('or repeats its write after %s, and zones still prove it right', (_, under) => {
+  ])('or repeats its write forever after %s, with finitely many states', (_, under) => {
+    const again = { target: 'creating', reenter: true };
     const client = chartOf({
-      creating: {
-        entry: create,
-        after: { 3000: { target: 'creating', reenter: true } },
-        on: { '*': 'done' },
-      },
+      creating: { entry: create, after: { 3000: again }, on: { '*': 'done' } },
     });
-    expect(verdictOfZones(under(client, timed))).toBe('holds');
+    const result = checkSync(under(client, timed), { search: 'breadth-first', statesMax: 20_000 });
+    expect(result.verdict).toBe('holds');
+  });
+
+  it('or loses its write twice, and zones still prove it right', () => {
+    const client = chartOf({
+      creating: { entry: create, after: { 1000: 'repeating' } },
+      repeating: { entry: create },
+    });
+    expect(verdictOfZones(lossy(client, timed))).toBe('holds');
   });
 
   it('in a trace whose loss an option has added', () => {

@@ -6,7 +6,14 @@
  */
 import { alterChart, role, withEvent, type Received } from '#faultline';
 import type { Role } from '#faultline/internal';
-import { emit, enqueueActions, raise, type AnyEventObject, type EventObject } from 'xstate';
+import {
+  emit,
+  enqueueActions,
+  raise,
+  type AnyEventObject,
+  type AnyStateMachine,
+  type EventObject,
+} from 'xstate';
 import type * as api from './messages.ts';
 import type { Context, Lease } from './server.ts';
 import { hasLease } from './store.ts';
@@ -34,12 +41,10 @@ interface Step<Event extends EventObject = EventObject> {
  * `reap` can delete an overdue lease at any moment, and a timer deletes it at the latest.
  *
  * @param lagOf - The longest time for which a lease stays overdue, in milliseconds.
- * @param stimuliIn - The role's other stimuli.
  */
 export function withLateExpiries(
   own: Role,
   lagOf: (context: Context, lease: api.LeaseId) => number,
-  stimuliIn: (context: Context) => readonly (string | EventObject)[],
 ): Partial<Role> {
   const markOverdue = action(({ context, event: { lease }, enqueue }) => {
     enqueue.assign({ overdue: [...(context.overdue ?? []), lease].toSorted() });
@@ -55,18 +60,12 @@ export function withLateExpiries(
     ].flat(),
   };
   const always = { guard: ({ context }: Step) => endedIn(context).length > 0, actions: forget };
-  const withReaping = (context: WithOverdue) => [
-    ...stimuliIn(context),
-    ...(context.overdue ?? []).map((lease) => ({ type: 'reap', lease })),
-  ];
-  const { chart, stimuliOf, chooseStimuli } = role(
-    alterChart(own.chart.provide({ actions: { endLease } }), {
-      states: { serving: { on, always } },
-    }),
-    {
-      stimuli: ({ context }) => withReaping(context as WithOverdue),
-    },
-  );
+  const provided = own.chart.provide({ actions: { endLease } });
+  const late = alterChart(provided, { states: { serving: { on, always } } });
+  const { chart, stimuliOf, chooseStimuli } = role<AnyStateMachine>(late, {
+    // A check warns if `stimuli` reads a field that the context never has, so it reads a copy.
+    stimuli: (process) => [...own.stimuliOf(process), ...reapingsIn({ ...process.context })],
+  });
   return { chart, stimuliOf, chooseStimuli, failures: [...(own.failures ?? []), 'reap'] };
 }
 
@@ -76,6 +75,10 @@ export const reapingSentences = {
   'overdue *': ({ event }: Step) =>
     `etcd deletes the expired lease ${event.type.slice(timerOf('').length)}`,
 };
+
+function reapingsIn({ overdue = [] }: Partial<WithOverdue>) {
+  return overdue.map((lease) => ({ type: 'reap', lease }));
+}
 
 const timerOf = (lease: api.LeaseId) => `overdue ${lease}`;
 

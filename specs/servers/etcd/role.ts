@@ -131,12 +131,13 @@ export function etcd(given: EtcdOptions = {}): Role {
   const terms = { leases, sessions, ttl, ordered };
   const chart = withLeaseTerms(withManyWatches(sortingBy('key', server, true)), terms);
   const expiring = leases.map((lease) => ({ type: 'expire', lease }) as const);
-  const stimuliIn = (context: Context) =>
-    compactions > 0 ? [...expiring, 'compact' as const, ...lagStimuli(context)] : expiring;
   const expiryLagMs = (ttlMs: number) => given.expiryLagMs ?? defaultExpiryLagMs(ttlMs);
   const declared = role(compactions > 0 ? withSlowWatches(chart) : chart, {
     input: { leases: [...leases, ...sessions], expiries, compactions, progress: 0 },
-    stimuli: compactions > 0 ? ({ context }) => stimuliIn(context) : expiring,
+    stimuli:
+      compactions > 0
+        ? ({ context }) => [...expiring, 'compact', ...lagStimuli(context)]
+        : expiring,
     // In `faultline run` and in older traces, watches survive a restart.
     durable: ['store', 'watchers', 'expiriesLeft', 'compactionsLeft'],
     failures: ['expire', 'session *', ...(compactions > 0 ? ['fallBehind'] : [])],
@@ -168,7 +169,7 @@ export function etcd(given: EtcdOptions = {}): Role {
       if (timeouts !== 'timed' || given.expiryLagMs === 0) return {};
       const lagOf = ({ store }: Context, lease: api.LeaseId) =>
         tick * Math.ceil(expiryLagMs(termsOf(store, lease, terms)?.ttl ?? ttl) / tick);
-      return withLateExpiries(own, lagOf, stimuliIn);
+      return withLateExpiries(own, lagOf);
     },
     withRestarts: (own) => ({ chart: withClosedStreams(own.chart, terms) }),
     lateRequests: {

@@ -95,8 +95,7 @@ export function heartbeatsOf(
   // durations.
   const { tick: grainMs = 1 } = declaredTimeOf(model);
   const rounded = (ms: number) => Math.ceil((Math.ceil(ms / grainMs) * grainMs) / tick);
-  const lagMs = server.rules === undefined ? server.server?.expiryLagMs?.(sessionMs) : undefined;
-  const latest = whole + rounded(lagMs ?? 0);
+  const latest = whole + rounded(expiryLagMsOf(server, sessionMs));
   const mayPart = isPossible(faults.partition) > 0;
   const mayDrop = mayPart && faults.partition!.messages === 'dropped';
   const delay = delayMs / tick;
@@ -112,6 +111,11 @@ export function heartbeatsOf(
     most: latest + delay,
     resumption: delay + rounded(mayDrop ? gapMs : lostMs),
   };
+}
+
+/** In older traces, a session expires on time. */
+function expiryLagMsOf({ server, rules }: ProcessDeclaration, sessionMs: number): number {
+  return rules === undefined ? (server?.expiryLagMs?.(sessionMs) ?? 0) : 0;
 }
 
 function declaredTimeOf({ protocol, parameters, mutation = '' }: HeartbeatModel) {
