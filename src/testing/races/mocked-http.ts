@@ -29,6 +29,8 @@ export class MockedHttp {
   #sentCount = 0;
   /** The global `fetch` of the last schedule. */
   #latest: (typeof fetch & Partial<Spy>) | undefined;
+  /** If that `fetch` is a spy, how many of its calls have been examined. */
+  #callCount: number | undefined;
   /**
    * Whether the running call of `fetch` went through the global variable, and not through a saved
    * reference.
@@ -57,6 +59,7 @@ export class MockedHttp {
     const original = globalThis.fetch as typeof fetch | undefined;
     if (original === undefined || this.#restore !== undefined) return;
     this.#latest = original;
+    this.#callCount = this.#latest.mock?.calls?.length;
     const watched = new Proxy(original, {
       apply: (_, self, args: Parameters<typeof fetch>) => {
         const send = () => {
@@ -89,19 +92,20 @@ export class MockedHttp {
    */
   readonly watchSavedFetch = (note: (note: SearchNote) => void): (() => void) => {
     let saved: { readonly task: string; readonly sentCount: number } | undefined;
-    const countCalls = () => this.#latest?.mock?.calls?.length;
     const noteCall = () => {
-      const task = callingTask();
-      if (task === undefined || this.#isWatched) return;
-      const call = { task: task.name, sentCount: this.#sentCount };
-      const before = countCalls();
-      // All spies share their code, so the breakpoint hits for any spy. Check that the call count
-      // of this one has changed.
+      const task = this.#isWatched ? undefined : callingTask();
+      const call = task && { task: task.name, sentCount: this.#sentCount };
+      const before = this.#callCount;
+      // All spies share their code, so a breakpoint hits for any spy. Check that the call count of
+      // this one has changed.
       queueMicrotask(() => {
-        if (before === undefined || before !== countCalls()) saved ??= call;
+        this.#callCount = this.#latest?.mock?.calls?.length;
+        if (before === undefined || before !== this.#callCount) saved ??= call;
       });
     };
-    const end = watchCalls([this.#latest!], noteCall);
+    // A missed call would be a wrong pass, so a spy's implementation is watched as well.
+    const implementation = this.#latest!.getMockImplementation?.();
+    const end = watchCalls([this.#latest!, ...(implementation ? [implementation] : [])], noteCall);
     return () => {
       end();
       // If a request reached a socket, the function wasn't a mock but a wrapper, as monitoring
