@@ -5,7 +5,6 @@
  * Source: Apache ZooKeeper 2022, "Programmer's Guide", "Consistency Guarantees".
  */
 import { alterChart, type Received } from '#faultline';
-import { pendingCopiesMax } from '#faultline/internal';
 import {
   assign,
   enqueueActions,
@@ -65,10 +64,7 @@ export function commitSentence({ event }: Step<Commit>): string {
 }
 
 function mayPropose({ context, event: { request, from } }: Step<PendingWrite>): boolean {
-  const copies = proposalsOf(context, request.session).filter(
-    (one) => JSON.stringify(one) === JSON.stringify(request),
-  );
-  return isOpen(context, { ...request, from }) && copies.length < pendingCopiesMax;
+  return isOpen(context, { ...request, from });
 }
 
 const propose = assign(({ context, event: { request } }: Step<PendingWrite>) =>

@@ -22,10 +22,11 @@ import { serverTraits } from './server.ts';
 type Wiring = Pick<Model, 'network' | 'faults' | 'processes'>;
 
 /**
- * How many equal writes of a client can be pending. A client can lose any number while a server is
- * down, so without a limit, its retries would have infinitely many states.
+ * A lost write leaves nothing if this many equal ones are pending ahead of it. That keeps the
+ * retries during one outage finite, and hides no real run: such a retry can't reach the leader, and
+ * the writes that were in flight together all stay pending if the last one is lost first.
  */
-export const pendingCopiesMax = 2;
+const copiesAheadMax = 2;
 
 /** The message that tells a client that the network has lost this one, if the client gets any. */
 export function networkLossReport(model: Wiring, message: Envelope): Envelope | undefined {
@@ -43,19 +44,19 @@ export function networkLossReport(model: Wiring, message: Envelope): Envelope | 
  * The message that takes the place of a lost request, if the server may have begun to run that
  * request.
  *
- * @param queue - The messages of the request's queue.
+ * @param ahead - The messages ahead of the request in its queue.
  */
 export function remainderOf(
   model: Wiring,
   lost: Envelope,
-  queue: readonly (TypedEvent & { readonly request?: unknown })[],
+  ahead: readonly (TypedEvent & { readonly request?: unknown })[],
 ): (TypedEvent & { readonly to: ProcessId }) | undefined {
   const { pendingTypes = [] } = reportingConnection(model, lost.to) ?? {};
   if (!pendingTypes.includes(lost.type) || 'fromEarlierLife' in lost) return undefined;
   const { from: _from, to, ...request } = lost;
   const remainder = { type: pendingWrite, to, request };
-  const copies = queue.filter((one) => one.type === pendingWrite && isAlike(one.request, request));
-  return copies.length < pendingCopiesMax ? remainder : undefined;
+  const copies = ahead.filter((one) => one.type === pendingWrite && isAlike(one.request, request));
+  return copies.length < copiesAheadMax ? remainder : undefined;
 }
 
 /**
@@ -63,9 +64,10 @@ export function remainderOf(
  * messages. A permanent partition leaves none, since the client can't read afterward.
  */
 export function remainderInPartition(
-  ...[model, lost, queue]: Parameters<typeof remainderOf>
+  model: Wiring,
+  lost: Envelope,
 ): ReturnType<typeof remainderOf> {
-  return model.faults.partition?.heal === false ? undefined : remainderOf(model, lost, queue);
+  return model.faults.partition?.heal === false ? undefined : remainderOf(model, lost, []);
 }
 
 /** Whether a message is a report, which passes a partition, and is never lost or duplicated. */

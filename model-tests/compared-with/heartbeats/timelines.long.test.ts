@@ -105,6 +105,16 @@ describe('A session with implicit heartbeats', () => {
       },
     );
 
+    it('can get a heartbeat of a dead client after a restart of the server', () => {
+      const terms = { server, sessionTicks: 6, delayMax: 1, mayServerCrash: true };
+      const faults = ['crash client', 'crash server', 'restart server'] as const;
+      const lastOpen = (heartbeats: 'implicit' | 'explicit') =>
+        fatesOf(holdingProtocol(terms, heartbeats), [...ticks(4), ...faults, ...ticks(9)])
+          .slice(6)
+          .findLastIndex((fate) => fate.includes('open'));
+      expect([lastOpen('implicit'), lastOpen('explicit')]).toEqual([7, 7]);
+    });
+
     it('lasts its whole time after its start', () => {
       const protocol = holdingProtocol({ server, sessionTicks: 6, delayMax: 1 }, 'implicit');
       expect(rangeAfter(protocol, 'pause client', [0])[0]).toBe(6);

@@ -16,13 +16,13 @@ export interface SessionTerms {
   readonly heartbeatTicks?: number;
   readonly delayMax: number;
   readonly partition?: 'held' | 'dropped' | undefined;
+  readonly mayServerCrash?: boolean;
 }
 
 /** A tick, or a fault or a repair such as `pause client`. */
 export type Moment =
   | 'tick'
-  | `${'pause' | 'resume'} ${'client' | 'server'}`
-  | `${'crash' | 'restart'} client`
+  | `${'pause' | 'resume' | 'crash' | 'restart'} ${'client' | 'server'}`
   | 'partition'
   | 'heal';
 
@@ -73,7 +73,12 @@ export function holdingProtocol(terms: SessionTerms, heartbeats: Heartbeats): Pr
     network: { order: 'set' },
     time: { timeouts: 'timed', tick, delayMax },
     faults: {
-      crash: { max: 1, restart: true, roles: ['client'] },
+      crash: {
+        max: 2,
+        maxEach: 1,
+        restart: true,
+        ...(!terms.mayServerCrash && { roles: ['client'] }),
+      },
       pause: { max: 3 },
       ...(partition && { partition: { max: 2, shapes: ['halves'], messages: partition } }),
     },

@@ -470,6 +470,26 @@ describe('A client of ZooKeeper gets connectionLoss', () => {
     expect(result.verdict).toBe('holds');
   });
 
+  it.each([
+    ['a crash', (client: object) => withClient(server, client, restartOf('server'))],
+    ['a partition', parted({ max: 1, messages: 'dropped' })],
+  ])('or loses three equal writes in %s, which are all pending', (_, under) => {
+    const client = chartOf({ creating: { entry: [create, create, create] } });
+    const { rolesFor, faultsFor } = under(client);
+    const protocol: Protocol = defineProtocol({
+      id: 'pending',
+      roles: rolesFor,
+      faults: faultsFor,
+      properties: ({ reachable }) => ({
+        three: reachable('three writes are pending', (view) => {
+          const [session] = view.process('server').context.sessions;
+          return session?.proposals?.length === 3;
+        }),
+      }),
+    });
+    expect(checkSync(protocol).verdict).toBe('holds');
+  });
+
   it('or loses its write twice, and zones still prove it right', () => {
     const client = chartOf({
       creating: { entry: create, after: { 1000: 'repeating' } },

@@ -466,7 +466,7 @@ describe.each(['accurate', 'timed'] as const)('With %s timeouts, a session', (ti
   type Step = { context: { holder: unknown; waiter: unknown }; event: EventData };
 
   /** A server that tells the client when its session expires. */
-  function serving(states: object): Role {
+  function serving(states: object, session: (step: never) => unknown = () => ['client']): Role {
     const chart = createMachine(
       {
         context: { holder: null, waiter: null },
@@ -475,7 +475,7 @@ describe.each(['accurate', 'timed'] as const)('With %s timeouts, a session', (ti
       } as object,
       { delays: { session: 3000 } },
     );
-    return role(chart, { failures: ['session'], awaits: { session: () => ['client'] } });
+    return role(chart, { failures: ['session'], awaits: { session } as never });
   }
 
   /** A client that takes the lock of its second life for safe. */
@@ -502,6 +502,29 @@ describe.each(['accurate', 'timed'] as const)('With %s timeouts, a session', (ti
     const queued = { on: { poll: { target: 'held', actions: note('holder') } } };
     const protocol = trusting(serving({ busy, queued, held }), ['acquire'], ['poll']);
     return expectHiddenBug(protocol, isTimed ? 9 : 6);
+  });
+
+  it('of a waiter can expire if the server has queued it without the name of its client', () => {
+    const anonymous = { on: { acquire: 'queued' } };
+    const queued = { on: { poll: { target: 'held', actions: note('holder') } } };
+    const protocol = trusting(serving({ anonymous, queued, held }), ['acquire'], ['poll']);
+    return expectHiddenBug(protocol, isTimed ? 9 : 6);
+  });
+
+  it.each([
+    ['a ticket in its queue', 'violated', ({ context }: Step) => context.waiter ?? 0],
+    ['the message', 'holds', ({ event }: Step) => (event.from === 'client' ? 0 : event.from)],
+  ])('whose client comes from %s: %s', async (_, verdict, ticketOf) => {
+    const grant = [note('last'), assign({ holder: ticketOf })];
+    const states = {
+      busy: { on: { '*': { target: 'queued', actions: assign({ waiter: 0 }) } } },
+      queued: { on: { poll: { target: 'held', actions: grant } } },
+      held,
+    };
+    const ownerOf = ({ context }: Pick<Step, 'context'>) => [context.holder || 'client'];
+    const protocol = trusting(serving(states, ownerOf), ['acquire'], ['hello', 'poll']);
+    expect(await verdictOn(protocol)).toBe(verdict);
+    if (isTimed) expect(verdictOfZones(protocol)).toBe(verdict);
   });
 
   it('lasts if the request of the next life has brought the name of the client', async () => {

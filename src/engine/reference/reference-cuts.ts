@@ -15,7 +15,7 @@ import type { Emission } from '../statechart/local-step.ts';
 import { cutText, type Action, type CutStep } from '../system/action.ts';
 import { diskText } from './reference-records.ts';
 import { replaced, type Context, type ReferenceState } from './reference-state.ts';
-import { afterStep, pass, type Emitted, type StartedStep } from './reference-steps.ts';
+import { afterStep, handledIn, pass, type Emitted, type StartedStep } from './reference-steps.ts';
 import { timersAfter } from './reference-timers.ts';
 import { crashed } from './reference-faults.ts';
 
@@ -94,11 +94,11 @@ export function afterCut(
     (before, effect) => (effect.kind === 'write' ? effect.written : before),
     started.durable,
   );
-  const { step, message: handled } = started;
+  const { step } = started;
   const stepped = {
     ...process,
     state: step.next,
-    orphans: orphansAfterStep(process, step, handled),
+    orphans: orphansAfterStep(process, step, handledIn(model, started)),
   };
   const down = crashed(model, up, [runningProcess, stepped], written);
   if (down === undefined) return undefined;

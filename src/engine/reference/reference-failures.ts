@@ -3,7 +3,6 @@ import type { Model } from '../../protocol/model.ts';
 import { vocabularyOf } from '../statechart/chart.ts';
 import type { Timer } from '../statechart/local-state.ts';
 import type { LocalStep } from '../statechart/local-step.ts';
-import type { EventData } from '../system/action.ts';
 import { awaitingName } from '../system/declared-names.ts';
 import { isFailureTimer, isOrphan, type SessionTimer } from '../system/failures.ts';
 import {
@@ -11,12 +10,13 @@ import {
   earlierSenderOf,
   hasSessions,
   orphansAfter,
-  sessionsIn,
+  type HandledMessage,
   serversBehindRelays,
   withAbandoned,
   withRelay,
   type Sessions,
 } from '../system/sessions.ts';
+import { sessionsIn } from '../system/session-lives.ts';
 import type { Context, ReferenceProcess, ReferenceState } from './reference-state.ts';
 
 /**
@@ -102,18 +102,18 @@ export function sessionsAt({ declaration, state, orphans, wake }: ReferenceProce
 }
 
 /**
- * The sessions of a process whose client has restarted, after a step of the process. `message` is
- * the message that the step handles, if any.
+ * The sessions of a process whose client has restarted, after a step of the process.
  */
 export function orphansAfterStep(
   process: ReferenceProcess,
   step: LocalStep,
-  message: EventData | undefined,
+  handled: HandledMessage | undefined,
 ): readonly SessionTimer[] {
   const { declaration, orphans } = process;
-  const isEarlier = hasSessions(declaration) && earlierSenderOf(declaration, message) !== undefined;
+  const isEarlier =
+    hasSessions(declaration) && earlierSenderOf(declaration, handled?.message) !== undefined;
   if (orphans.length === 0 && !isEarlier) return orphans;
-  return orphansAfter(declaration, sessionsAt(process), step, message);
+  return orphansAfter(declaration, sessionsAt(process), step, handled);
 }
 
 /** The other processes that a running timer awaits. */

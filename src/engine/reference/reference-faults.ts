@@ -5,7 +5,7 @@ import { durablePart, emptyDisk, restartInput } from '../../protocol/role.ts';
 import { transportedCopy } from '../../protocol/values/copies.ts';
 import { isNeverLostSilently, remainderInPartition } from '../../protocol/loss-reports.ts';
 import { withResends } from './reference-crashes.ts';
-import { newMessage, queueFor } from './reference-network.ts';
+import { newMessage } from './reference-network.ts';
 import { sessionsAt } from './reference-failures.ts';
 import { isClosing, stillOverdue, timersWhileDown } from './reference-servers.ts';
 import { orphansAfterCrash, sortedSessions } from '../system/sessions.ts';
@@ -126,8 +126,7 @@ export function partitioned(
       inFlight.push(one);
       continue;
     }
-    const queue = queueFor(model, { ...state, inFlight }, one).map(({ message }) => message);
-    const remainder = remainderInPartition(model, addressed(one), queue);
+    const remainder = remainderInPartition(model, addressed(one));
     if (remainder)
       inFlight.push({ ...newMessage(model, one.from, { ...remainder }), due: one.due });
   }

@@ -10,6 +10,7 @@ import { awaitingName } from '../system/declared-names.ts';
 import { isUncertainTimer } from '../system/failures.ts';
 import type { TimerChanges } from '../system/time/clock.ts';
 import {
+  causeOfStep,
   heartbeatsOf,
   limitAfter,
   type Heartbeats,
@@ -89,11 +90,11 @@ export function withLimitsAfterStep(
   model: ReferenceModel,
   state: ReferenceState,
   process: ReferenceProcess,
-  { timersBefore }: TimerChanges,
+  { timersBefore, isRestart = false }: TimerChanges,
 ): ReferenceProcess {
   return withLimits(model, state, process, ({ id }, at) => ({
     before: timersBefore[at] ?? id,
-    cause: timersBefore[at] === undefined ? 'started' : 'kept',
+    cause: causeOfStep(timersBefore[at], isRestart),
   }));
 }
 
@@ -180,7 +181,7 @@ function withLimits(
       isLimitBeyond: (count) => isBeyond(old!, count),
     });
     if (limit !== undefined) limits[id] = limit;
-    if (symbols === undefined || cause === 'started') continue;
+    if (symbols === undefined || cause === 'started' || cause === 'recovered') continue;
     // The zone search (which treats time symbolically) has no ticks that could renew the timer, so
     // the timer is renewed when the heartbeats stop. If they have only just resumed, none has been
     // sent yet.

@@ -154,8 +154,9 @@ export function inFlightAfterLoss(
   state: ReferenceState,
   queued: ReferenceMessage,
 ): readonly ReferenceMessage[] {
-  const queue = queueFor(model, state, queued).map(({ message }) => message);
-  const remainder = remainderOf(model, addressed(queued), queue);
+  const queue = queueFor(model, state, queued);
+  const ahead = queue.slice(0, queue.indexOf(queued)).map(({ message }) => message);
+  const remainder = remainderOf(model, addressed(queued), ahead);
   const left = remainder && {
     ...newMessage(model, queued.from, { ...remainder }),
     due: queued.due,

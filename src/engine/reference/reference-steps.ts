@@ -26,6 +26,7 @@ import {
   withClosedConnections,
   withMarkedMessages,
 } from './reference-servers.ts';
+import type { HandledMessage } from '../system/sessions.ts';
 import { requireSilent } from '../system/monitor-table.ts';
 import {
   awake,
@@ -99,23 +100,33 @@ export interface Emitted {
  * The state after a complete step: the process is in its next state, its timers run, and its
  * messages are in flight.
  */
-export function emitAll(model: Model, { state, process, step, message }: Emitted): ReferenceState {
+export function emitAll(model: Model, emitted: Emitted): ReferenceState {
+  const { state, process, step, message } = emitted;
   const { timers } = step.next;
   const renewing = withRenewal(model, process.declaration, step, message);
   const { ticks, order } = timersAfter(model, process, renewing);
   const suspects = Object.fromEntries(
     timers.map((timer, at) => [timer.id, process.suspects[step.timersBefore[at] ?? ''] ?? []]),
   );
-  const orphans = orphansAfterStep(process, step, message);
+  const isRestart = process.wake !== undefined;
+  const orphans = orphansAfterStep(process, step, handledIn(model, emitted));
   const about = { ticks, order, suspects, orphans, ...stillOverdue(process, ticks) };
   const stepped = { ...process, state: step.next, wake: undefined, paused: false, ...about };
-  const next = withLimitsAfterStep(model, state, stepped, renewing);
+  const next = withLimitsAfterStep(model, state, stepped, { ...renewing, isRestart });
   const moved = { ...state, processes: replaced(state.processes, process, next) };
   const { id } = process.declaration;
   const unanswered = unansweredClientsOf(process.declaration, step.next.snapshot.context);
   const passed = [unanswered.reduce((before, one) => suspecting(model, before, one, id), moved)];
   for (const { event } of step.emissions) pass(model, passed, id, event);
   return afterStep(passed);
+}
+
+/** The message that a step handles, if any. */
+export function handledIn(
+  model: Model,
+  { state, process, message }: Emitted,
+): HandledMessage | undefined {
+  return message && { message, take: (other) => chartStep(model, state, process, other).step };
 }
 
 /**

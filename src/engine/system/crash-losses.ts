@@ -171,7 +171,7 @@ function withoutMessage(
   const { messageTable, model } = stateSlots;
   const items = channel.items(value);
   const lost = messageTable.envelope(messageTable.messageOf(items[at]!));
-  const remainder = remainderOf(model, lost, eventsOf(stateSlots, items));
+  const remainder = remainderOf(model, lost, eventsOf(stateSlots, items.slice(0, at)));
   if (remainder === undefined) return stateSlots.queueValue(slot, channel.without(value, at));
   const item = messageTable.itemLike(items[at]!, messageTable.number(from, remainder));
   return stateSlots.queueValue(slot, channel.holding(value, items.with(at, item)));
@@ -191,7 +191,7 @@ export function itemsLeftByPartition(
       left.push(item);
       continue;
     }
-    const remainder = remainderInPartition(model, message, eventsOf(stateSlots, left));
+    const remainder = remainderInPartition(model, message);
     if (remainder) left.push(messageTable.itemLike(item, messageTable.number(from, remainder)));
   }
   return left;

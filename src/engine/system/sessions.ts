@@ -6,21 +6,19 @@
  * If a session could belong to either life of a restarted client, it is listed as an *uncertain*
  * orphan. Such a session may expire, but need not.
  */
-import { memoize } from '../../base/maps.ts';
 import { isMarkedBy } from '../../protocol/late-requests.ts';
-import { isAlike } from '../../protocol/plain-data.ts';
-import { isObject } from '../../protocol/records.ts';
 import { hasEarlierRules, type ProcessDeclaration } from '../../protocol/process-declarations.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { ProcessId } from '../../protocol/role.ts';
 import type { TypedEvent } from '../../protocol/server-crashes.ts';
 import { connectionClosed, noticesRestarts } from '../../protocol/server.ts';
-import { vocabularyOf } from '../statechart/chart.ts';
 import type { LocalState } from '../statechart/local-state.ts';
 import type { LocalStep } from '../statechart/local-step.ts';
+import type { Trigger } from '../statechart/trigger.ts';
 import { isTimerCalled } from './action.ts';
 import { awaitingName } from './declared-names.ts';
-import { isFailureTimer, isOrphan, type SessionTimer } from './failures.ts';
+import { introduces, onlyRenews, sessionsIn, timerName } from './session-lives.ts';
+import { isOrphan, type SessionTimer } from './failures.ts';
 
 /** The sessions of a process, and those among them whose client has restarted. */
 export interface Sessions {
@@ -94,27 +92,6 @@ export function needsMarks(server: ProcessDeclaration): boolean {
   return hasSessions(server) && !noticesRestarts(server.server) && !server.revivesSessions;
 }
 
-/** The sessions that run in a state of a chart. */
-export function sessionsIn(
-  declaration: ProcessDeclaration,
-  state: LocalState,
-): readonly SessionTimer[] {
-  const context = state.snapshot.context as Readonly<Record<string, unknown>>;
-  return state.timers.flatMap(({ id }) => {
-    const timer = timerName(declaration, id);
-    const name = awaitingName(declaration, timer);
-    if (name === undefined || !isFailureTimer(declaration, timer)) return [];
-    const awaited = new Set(declaration.awaits[name]!({ ...declaration, context, timer }));
-    return [...awaited].flatMap((client) => (client === declaration.id ? [] : { id, client }));
-  });
-}
-
-const wordsOf = memoize((chart: ProcessDeclaration['chart']) => vocabularyOf(chart));
-
-function timerName({ chart }: ProcessDeclaration, id: string): string {
-  return wordsOf(chart).timerName({ id });
-}
-
 /** The sender of a message, if the sender has restarted since sending it. Otherwise undefined. */
 export function earlierSenderOf(
   server: ProcessDeclaration,
@@ -133,20 +110,26 @@ function closes({ server }: ProcessDeclaration, message: TypedEvent | undefined)
   return message?.type === connectionClosed.type && noticesRestarts(server);
 }
 
+/** The message that a step handles. */
+export interface HandledMessage {
+  readonly message: TypedEvent;
+  /** Computes another step from the same state, or a start, without keeping it. */
+  readonly take: (trigger: Trigger) => LocalStep;
+}
+
 /**
  * The orphaned sessions (those of restarted clients) after a server's step. A timer that replaces
  * an orphan's timer is an orphan too, for example after a keep-alive or a restart of the server. So
  * is a session that a client requested before its restart. Once the server has heard from both
  * lives of a client, a timer that starts is uncertain, unless the step shows its life.
- *
- * @param message - The message that the step handles, if any.
  */
 export function orphansAfter(
   server: ProcessDeclaration,
   { all, orphans, state }: Sessions,
   { next, timersBefore, taken }: Pick<LocalStep, 'next' | 'timersBefore' | 'taken'>,
-  message?: TypedEvent,
+  handled?: HandledMessage,
 ): readonly SessionTimer[] {
+  const message = handled?.message;
   const earlier = earlierSenderOf(server, message);
   const stopped = server.revivesSessions ? [] : all.filter(({ id }) => !timersBefore.includes(id));
   const sender = taken && earlier === undefined ? senderOf(message) : undefined;
@@ -163,7 +146,8 @@ export function orphansAfter(
     const hasTwoLives = later.some((one) => one.client === client && one.isUncertain);
     const step = state && { server, before: state, next, message };
     if (before.length === 0) {
-      if (hasTwoLives && !(step && introduces(step, session))) return uncertain;
+      if (hasTwoLives && !(step && handled && introduces({ ...step, ...handled }, session)))
+        return uncertain;
       return client === earlier || isOrphan(later, laterSessionsOf(client)) ? [session] : [];
     }
     const wasOrphan = before.some((one) => isOrphan(orphans, one));
@@ -201,66 +185,6 @@ function laterSessionsAfter(
 /** Whether a server's sessions can be uncertain. A connection shows the life of each request. */
 export function hasUncertainSessions(server: ProcessDeclaration): boolean {
   return needsMarks(server) && server.rules === undefined;
-}
-
-/** A step of a running server that starts the timer of a session. */
-interface StartingStep {
-  readonly server: ProcessDeclaration;
-  readonly before: LocalState;
-  readonly next: LocalState;
-  readonly message: TypedEvent | undefined;
-}
-
-/**
- * Whether a session belongs to the life that has sent the message. That is certain if the message
- * brings the name of the client or of the session into the server's context, because no waiting
- * request can have had that name.
- */
-function introduces(step: StartingStep, session: SessionTimer): boolean {
-  if (senderOf(step.message) !== session.client) return false;
-  const known = textsInContext(step.before);
-  const stored = textsInContext(step.next);
-  const name = nameInMessage(step, session);
-  return (
-    (name !== undefined && !known.includes(name) && stored.includes(name)) ||
-    // A request may wait under a longer name, such as `client1:7`.
-    (!known.some((text) => text.includes(session.client)) && stored.includes(session.client))
-  );
-}
-
-/**
- * Whether a step changes nothing but the timer of a session, so that the session stays with its
- * life. An orphan must also be named, or else the new life may be asking for a session of its own.
- */
-function onlyRenews(step: StartingStep, session: SessionTimer, wasOrphan: boolean): boolean {
-  const dataOf = ({ snapshot }: LocalState): unknown[] => [snapshot.value, snapshot.context];
-  const isMeant = !wasOrphan || nameInMessage(step, session) !== undefined;
-  return isMeant && isAlike(dataOf(step.before), dataOf(step.next));
-}
-
-/**
- * The part of a timer's name that matches the `*` in `awaits`, if the message contains it. The name
- * of the client doesn't count, because all its lives share that name.
- */
-function nameInMessage({ server, message }: StartingStep, { id, client }: SessionTimer) {
-  const timer = timerName(server, id);
-  const pattern = awaitingName(server, timer)!;
-  if (!pattern.endsWith('*')) return undefined;
-  const name = timer.slice(pattern.length - 1);
-  return name !== client && textsOf(Object.values(message ?? {})).includes(name) ? name : undefined;
-}
-
-function textsInContext({ snapshot }: LocalState): readonly string[] {
-  return textsOf(Object.values((snapshot.context ?? {}) as object));
-}
-
-/** The strings, numbers and keys in some data. */
-function textsOf(data: unknown, seen = new Set<object>()): readonly string[] {
-  if (typeof data === 'string' || typeof data === 'number') return [String(data)];
-  if (!isObject(data) || seen.has(data)) return [];
-  seen.add(data);
-  const parts = Symbol.iterator in data ? [...(data as Iterable<unknown>)] : Object.entries(data);
-  return parts.flatMap((part) => textsOf(part, seen));
 }
 
 /** The sessions of a server that lose their heartbeats forever when a client restarts. */

@@ -144,7 +144,10 @@ export function withoutTimers({ gained, lost, reading }: Clock): Clock {
 }
 
 /** What a step does to the timers of its process. */
-export type TimerChanges = Pick<LocalStep, 'next' | 'timersBefore' | 'timersStarted'>;
+export type TimerChanges = Pick<LocalStep, 'next' | 'timersBefore' | 'timersStarted'> & {
+  /** Whether the step is the restart of a crashed process. */
+  readonly isRestart?: boolean;
+};
 
 /**
  * The clock after a step of its process.

@@ -145,6 +145,15 @@ export function withRenewal(
   };
 }
 
+/** What a step has done to a timer that runs after it, given the timer's ID before the step. */
+export function causeOfStep(
+  idBefore: string | undefined,
+  isRestart: boolean,
+): SessionChange['cause'] {
+  if (idBefore !== undefined) return 'kept';
+  return isRestart ? 'recovered' : 'started';
+}
+
 /** A session's timer, just after a step, a fault or a repair has affected it. */
 export interface SessionChange {
   /**
@@ -153,10 +162,11 @@ export interface SessionChange {
    */
   readonly limit: number | undefined;
   /**
-   * `started`: a step has started the timer. `kept`: a step has left it running. `fault`: a fault
-   * or a repair has occurred. `unblocked`: a repair lets delayed heartbeats through.
+   * `started`: a step has started the timer. `recovered`: a restart of the server has started it,
+   * and a heartbeat can still be in flight. `kept`: a step has left it running. `fault`: a fault or
+   * a repair has occurred. `unblocked`: a repair lets delayed heartbeats through.
    */
-  readonly cause: 'started' | 'kept' | 'fault' | 'unblocked';
+  readonly cause: 'started' | 'recovered' | 'kept' | 'fault' | 'unblocked';
   /** Whether no heartbeats arrive now. */
   readonly isSilent: boolean;
   /** Whether the session may belong to an earlier life of its client: see `sessions.ts`. */
@@ -177,11 +187,11 @@ export function limitAfter(heartbeats: Heartbeats, change: SessionChange): numbe
   const wasSilent = limit !== undefined && limit !== Infinity;
   if (!isSilent) {
     if (!areInTime || change.isUncertain) return Infinity;
-    if (cause === 'started') return undefined;
+    if (cause === 'started' || cause === 'recovered') return undefined;
     if (!wasSilent) return limit;
     return change.outlasts(resumption) ? undefined : Infinity;
   }
-  if (most === Infinity || cause === 'unblocked') return most;
+  if (most === Infinity || cause === 'unblocked' || cause === 'recovered') return most;
   if (!wasSilent) return cause === 'fault' ? most : latest;
   return cause === 'started' && !change.isLimitBeyond(latest) ? latest : limit;
 }

@@ -25,8 +25,10 @@ import {
   type SessionTimer,
   type SilenceChange,
 } from '../failures.ts';
-import { abandonedBy, sessionsIn, sortedSessions, withAbandoned } from '../sessions.ts';
+import { sessionsIn } from '../session-lives.ts';
+import { abandonedBy, sortedSessions, withAbandoned } from '../sessions.ts';
 import {
+  causeOfStep,
   heartbeatsOf,
   limitAfter,
   type HeartbeatModel,
@@ -127,13 +129,13 @@ export class TimerTable {
   afterStep(
     { clock, silence }: Pick<ProcessCondition, 'clock' | 'silence'>,
     before: readonly Timer[],
-    { next: state, timersBefore }: TimerChanges,
+    { next: state, timersBefore, isRestart = false }: TimerChanges,
   ): Clock {
     if (clock.remaining.length === 0 || this.#process.declaration.failures === undefined)
       return clock;
     return this.#withLimits({ state, silence, paused: false, clock }, (timer, at) => ({
       limit: clock.limits?.[before.findIndex(({ id }) => id === (timersBefore[at] ?? timer.id))],
-      cause: timersBefore[at] === undefined ? 'started' : 'kept',
+      cause: causeOfStep(timersBefore[at], isRestart),
     }));
   }
 

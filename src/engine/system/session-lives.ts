@@ -1,0 +1,139 @@
+/**
+ * Finds the sessions of a server, and tells to which life of a restarted client a new one belongs.
+ * If a step doesn't show that, the session is uncertain: see `sessions.ts`.
+ */
+import { FaultlineError } from '../../base/errors.ts';
+import { memoize } from '../../base/maps.ts';
+import { isAlike } from '../../protocol/plain-data.ts';
+import type { ProcessDeclaration } from '../../protocol/process-declarations.ts';
+import { isObject } from '../../protocol/records.ts';
+import type { TypedEvent } from '../../protocol/server-crashes.ts';
+import { vocabularyOf } from '../statechart/chart.ts';
+import type { LocalState } from '../statechart/local-state.ts';
+import type { LocalStep } from '../statechart/local-step.ts';
+import type { Trigger } from '../statechart/trigger.ts';
+import { awaitingName } from './declared-names.ts';
+import { isFailureTimer, type SessionTimer } from './failures.ts';
+
+/** The sessions that run in a state of a chart. */
+export function sessionsIn(
+  declaration: ProcessDeclaration,
+  state: LocalState,
+): readonly SessionTimer[] {
+  const context = state.snapshot.context as Readonly<Record<string, unknown>>;
+  return state.timers.flatMap(({ id }) => {
+    const timer = timerName(declaration, id);
+    const name = awaitingName(declaration, timer);
+    if (name === undefined || !isFailureTimer(declaration, timer)) return [];
+    const awaited = new Set(declaration.awaits[name]!({ ...declaration, context, timer }));
+    return [...awaited].flatMap((client) => (client === declaration.id ? [] : { id, client }));
+  });
+}
+
+const wordsOf = memoize((chart: ProcessDeclaration['chart']) => vocabularyOf(chart));
+
+/** The name of a timer, as `failures` and `awaits` list it. */
+export function timerName({ chart }: ProcessDeclaration, id: string): string {
+  return wordsOf(chart).timerName({ id });
+}
+
+/** A step of a running server that starts the timer of a session. */
+interface StartingStep {
+  readonly server: ProcessDeclaration;
+  readonly before: LocalState;
+  readonly next: LocalState;
+  readonly message: TypedEvent | undefined;
+}
+
+/** Such a step, with a function that computes other steps from the same state. */
+type RepeatableStep = StartingStep & { readonly take: (trigger: Trigger) => LocalStep };
+
+/**
+ * Whether a session is certain to belong to the life that has sent the message. The message must
+ * bring the name of the client or of the session into the server's context. A request of an earlier
+ * life may still wait there under another name, so the step must also show that it serves none.
+ */
+export function introduces(step: RepeatableStep, session: SessionTimer): boolean {
+  const { client } = session;
+  if ((step.message as { readonly from?: string }).from !== client) return false;
+  const known = textsInContext(step.before);
+  const stored = textsInContext(step.next);
+  const name = nameInMessage(step, session);
+  const newNames = [
+    ...(name !== undefined && !known.includes(name) && stored.includes(name) ? [name] : []),
+    ...(!known.some((text) => text.includes(client)) && stored.includes(client) ? [client] : []),
+  ];
+  if (newNames.length === 0) return false;
+  return newNames.some((one) => followsName(step, one)) || remembersNothing(step);
+}
+
+/** The name that replaces another in a message, to see what depends on that name. */
+export const standInName = '(another name)';
+
+/** Whether the session's name comes from the message: with another name, the step starts another. */
+function followsName({ server, message, take }: RepeatableStep, name: string): boolean {
+  try {
+    const { next } = take({ kind: 'event', event: renamed(message, name) as TypedEvent });
+    return sessionsIn(server, next).some(
+      ({ id, client }) => client === standInName || id.includes(standInName),
+    );
+  } catch (error) {
+    // The chart may only accept the names that it knows.
+    if (error instanceof FaultlineError) return false;
+    throw error;
+  }
+}
+
+function renamed(data: unknown, name: string): unknown {
+  if (typeof data === 'string' || typeof data === 'number')
+    return String(data) === name ? standInName : data;
+  if (Array.isArray(data)) return data.map((item) => renamed(item, name));
+  if (!isObject(data) || Object.getPrototypeOf(data) !== Object.prototype) return data;
+  const entries = Object.entries(data);
+  return Object.fromEntries(
+    entries.map(([key, part]) => [key, key === 'type' ? part : renamed(part, name)]),
+  );
+}
+
+/** Whether the server is as it started, so that no request can be waiting. */
+function remembersNothing({ server, before, take }: RepeatableStep): boolean {
+  return server.inputs.every((input) => hasSameData(take({ kind: 'start', input }).next, before));
+}
+
+/**
+ * Whether a step changes nothing but the timer of a session, so that the session stays with its
+ * life. An orphan must also be named, or else the new life may be asking for a session of its own.
+ */
+export function onlyRenews(step: StartingStep, session: SessionTimer, wasOrphan: boolean): boolean {
+  const isMeant = !wasOrphan || nameInMessage(step, session) !== undefined;
+  return isMeant && hasSameData(step.before, step.next);
+}
+
+function hasSameData({ snapshot: one }: LocalState, { snapshot: other }: LocalState): boolean {
+  return isAlike([one.value, one.context], [other.value, other.context]);
+}
+
+/**
+ * The part of a timer's name that matches the `*` in `awaits`, if the message contains it. The name
+ * of the client doesn't count, because all its lives share that name.
+ */
+function nameInMessage({ server, message }: StartingStep, { id, client }: SessionTimer) {
+  const timer = timerName(server, id);
+  const pattern = awaitingName(server, timer)!;
+  if (!pattern.endsWith('*')) return undefined;
+  const name = timer.slice(pattern.length - 1);
+  return name !== client && textsOf(Object.values(message ?? {})).includes(name) ? name : undefined;
+}
+
+function textsInContext({ snapshot }: LocalState): readonly string[] {
+  return textsOf(Object.values((snapshot.context ?? {}) as object));
+}
+
+/** The strings, numbers and keys in some data. */
+function textsOf(data: unknown, seen = new Set<object>()): readonly string[] {
+  if (typeof data === 'string' || typeof data === 'number') return [String(data)];
+  if (!isObject(data) || seen.has(data)) return [];
+  seen.add(data);
+  const parts = Symbol.iterator in data ? [...(data as Iterable<unknown>)] : Object.entries(data);
+  return parts.flatMap((part) => textsOf(part, seen));
+}
