@@ -76,6 +76,7 @@ const searches: readonly Layer[] = [
   { name: 'cluster/', job: 'the plain search on several computers', isApart: true },
   { name: 'symbolic/', job: 'sets of states as decision diagrams', isApart: true },
   { name: 'covering/', job: 'any number of equal messages', isApart: true },
+  { name: 'rounds/', job: 'one term, ballot or epoch after the other', isApart: true },
   { name: 'aging/', job: 'all time, in ticks', isApart: true },
   { name: 'zones/', job: 'any times and counters', packages: 'xstate', isApart: true },
   { name: 'climb/', job: 'random runs beyond a bound', isApart: true },

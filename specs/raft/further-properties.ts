@@ -63,7 +63,7 @@ export const properties = {
             ),
         );
       }),
-    { harm: 'an applied entry lacks a majority', source: 'OO §5.3' },
+    { harm: 'an applied entry lacks a majority', source: 'OO §5.3', asked: ({ paper }) => !paper },
   ),
 
   // Without it, a leader that counts refusals and replies of old terms is correct in all small
@@ -84,7 +84,8 @@ export const properties = {
       ),
     {
       source: 'OO fig. 2',
-      asked: (given) => given.servers < 5 && !dropsObsolete(given) && given.entries > 0,
+      asked: (given) =>
+        !given.paper && given.servers < 5 && !dropsObsolete(given) && given.entries > 0,
     },
   ),
 
@@ -96,6 +97,7 @@ export const properties = {
       harm: 'a chosen value changes',
       parameters: (given) => ({ slots: slotsFor(given), values: given.servers }),
       source: 'Lamport, Consensus.tla',
+      asked: ({ paper }) => !paper,
     },
   ),
 

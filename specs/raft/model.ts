@@ -1,13 +1,12 @@
 import { defineProtocol, integer, processIds, role, type ValuesOf } from 'faultline';
 import { server } from './chart.ts';
 import { monitors, properties } from './properties.ts';
-import type { Server } from './state.ts';
 
 /** The numbers that you can set, as in `--terms 3`. */
 export const parameters = {
   servers: integer({ min: 1, max: 5, default: 3, says: 'how many servers' }),
-  candidates: integer({ min: 1, max: 5, default: 2, says: 'how many servers start elections' }),
-  terms: integer({ min: 1, max: 6, default: 2, says: 'the highest term explored' }),
+  candidates: integer({ min: 1, max: 5, default: 3, says: 'how many servers start elections' }),
+  terms: integer({ min: 1, max: 6, default: 4, says: 'the highest term explored' }),
   entries: integer({ min: 0, max: 4, default: 1, says: 'the maximum length of a log' }),
   crashes: integer({ min: 0, max: 3, default: 1, says: 'how many crashes in total' }),
 };
@@ -26,17 +25,6 @@ export const roles = ({ servers }: Given) => ({
 });
 
 /**
- * Terms and logs can grow forever, so the search goes on only while every server is within these
- * bounds.
- */
-export const bounds = {
-  terms: ({ currentTerm }: Server, { terms }: Given) => currentTerm <= terms,
-  entries: ({ log }: Server, { entries }: Given) => log.length <= entries,
-  candidates: ({ id, servers, votedFor }: Server, { candidates }: Given) =>
-    votedFor !== id || servers.indexOf(id) < candidates,
-};
-
-/**
  * Raft as in figure 2 of Ongaro & Ousterhout 2014, with the five guarantees of figure 3. Timers can
  * fire at any moment.
  */
@@ -48,11 +36,15 @@ export const model = defineProtocol({
   // A message stays in the network, so it can arrive at any moment, repeatedly or never.
   network: { order: 'set', delivery: 'keeps' },
   faults: ({ crashes }) => ({ crash: { max: crashes, restart: true } }),
+  // Terms and logs can grow forever, so the search only goes on within these bounds.
   constraint: (view) =>
     view
       .all('server')
-      .every(({ context }) =>
-        Object.values(bounds).every((isWithin) => isWithin(context, view.parameters)),
+      .every(
+        ({ context: { id, servers, currentTerm, votedFor, log } }) =>
+          currentTerm <= view.parameters.terms &&
+          log.length <= view.parameters.entries &&
+          (votedFor !== id || servers.indexOf(id) < view.parameters.candidates),
       ),
   properties,
   monitors,

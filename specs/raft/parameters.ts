@@ -20,8 +20,8 @@ import type { roles } from './spec.ts';
 /** The parameters of `model.ts` and of all extensions. */
 export const parameters = {
   ...core.parameters,
-  // With fewer replies, three candidates are cheap. The sizes say whether they have crashes.
-  candidates: { ...core.parameters.candidates, default: 3 },
+  // Liveness and refinement need every state, which only fits for few terms and crashes.
+  terms: { ...core.parameters.terms, default: 2 },
   crashes: { ...core.parameters.crashes, default: 0 },
   restarts: boolean({ default: true, says: 'whether a crashed server can restart' }),
   ...fewerReplies.parameters,

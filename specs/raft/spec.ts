@@ -1,4 +1,5 @@
 import { defineProtocol, processIds } from '#faultline';
+import { logMonitors } from '../consensus/log-monitors.ts';
 import { differencesIn } from '../helpers/differences.ts';
 import { extendRole } from '../helpers/extend-role.ts';
 import { isAllowed, possibleCrashes } from '../helpers/possible-faults.ts';
@@ -37,7 +38,7 @@ import { survivors } from './survivors.ts';
 // To learn Raft, read `model.ts` and `chart.ts`. This file joins that model with its extensions,
 // the lab and the pages.
 
-export { logMonitors } from '../consensus/log-monitors.ts';
+export { logMonitors };
 export { fullServer as server } from './extensions/server.ts';
 
 /** Observed: a server has won the election of this term, with this log. */
@@ -186,7 +187,14 @@ export const raft = defineProtocol({
     ...transfer.properties,
     canFailOver: timing.properties.canFailOver,
   },
-  monitors: { ...monitors, ...preVote.monitors, ...reads.monitors, ...clients.monitors },
+  monitors: ({ paper }: { readonly paper: boolean }) => ({
+    // A search of all states is smaller with monitors that only remember a summary of the history.
+    // The refinement reads that summary, too.
+    ...(paper ? monitors : logMonitors),
+    ...preVote.monitors,
+    ...reads.monitors,
+    ...clients.monitors,
+  }),
   expectations: (declared, { faults }) => {
     const given = { ...declared, ...possibleCrashes(declared, faults) };
     return { ...liveness.expectationsFor(given), ...amnesia.expectationsFor(given) };
@@ -196,11 +204,7 @@ export const raft = defineProtocol({
       ? "A server that stays cut off can't win or commit: size isolated checks that the majority goes on."
       : undefined,
   limits: (given) => {
-    const { terms, entries, candidates, servers, crashes, timed } = given;
-    const [size, isCovered] =
-      crashes === 0
-        ? ['full', entries <= 2]
-        : ['large', entries <= 1 && candidates <= 2 && crashes <= 1];
+    const { terms, entries, candidates, servers, timed } = given;
     return {
       bounds: [
         `terms up to ${terms}`,
@@ -209,7 +213,7 @@ export const raft = defineProtocol({
       ].join(', '),
       differs: differencesFor(given),
       brokenBy: { fault: 'amnesia', property: 'electionSafety', options: '--size amnesic' },
-      stronger: isCovered && terms <= 3 && servers <= 3 ? size : undefined,
+      stronger: terms <= 4 && entries <= 2 && servers <= 3 ? 'full' : undefined,
     };
   },
   promises: [

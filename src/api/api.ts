@@ -83,6 +83,7 @@ export {
 } from '../protocol/send.ts';
 export { historyIn, linearizable, type Heard, type Told } from '../protocol/linearizable.ts';
 export { observer, type Rules } from '../protocol/observer.ts';
+export { pairwise } from '../protocol/pairwise.ts';
 export type { History, Operation } from '../protocol/history.ts';
 
 // Check it.

@@ -76,7 +76,6 @@ export {
   type LateClosing,
   type LateRequest,
 } from '../protocol/late-requests.ts';
-export { pendingCopiesMax } from '../protocol/loss-reports.ts';
 export { tiesField, tiesIn, withTies, type Tie } from '../protocol/ties.ts';
 export { requireShape, shape, type Shape } from '../protocol/shape.ts';
 export { assignmentOf, eventsEmittedBy } from '../engine/xstate.ts';

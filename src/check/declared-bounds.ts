@@ -22,11 +22,13 @@ export function withDeclaredBounds(model: Model, given: AsyncCheckOptions): Asyn
   // protocol.
   const depthMax = given.depthMax ?? (given.eventsMax === undefined ? own.depthMax : undefined);
   const copiesMax = given.copiesMax ?? own.copiesMax;
+  const roundsMax = given.roundsMax ?? own.roundsMax;
   const sampledAfterMs = given.sampledAfterMs ?? own.sampledAfterMs;
   requireWhole('depthMax', own.depthMax, 1);
   requireWhole('copiesMax', copiesMax, 1);
+  requireWhole('roundsMax', roundsMax, 1);
   requireWhole('sampledAfterMs', sampledAfterMs, 0);
-  const options = { ...given, depthMax, copiesMax, sampledAfterMs };
+  const options = { ...given, depthMax, copiesMax, roundsMax, sampledAfterMs };
   const eventsMax = eventsMaxOf(model, options);
   return eventsMax === undefined ? options : { ...options, eventsMax };
 }
@@ -48,7 +50,7 @@ function requireWhole(name: string, value: number | undefined, min: number): voi
  */
 export function declaredScope(
   { protocol, budgets, time: { timeouts, tick: tickMs = 1, horizon } }: Model,
-  { eventsMax, depthMax, copiesMax, sampledAfterMs }: AsyncCheckOptions,
+  { eventsMax, depthMax, copiesMax, roundsMax, sampledAfterMs }: AsyncCheckOptions,
 ): Scope {
   const grid = {
     tickMs,
@@ -61,6 +63,7 @@ export function declaredScope(
     ...(eventsMax !== undefined && { events: eventsMax }),
     ...(depthMax !== undefined && { depth: depthMax - 1 }),
     ...(copiesMax !== undefined && { copies: copiesMax }),
+    ...(roundsMax !== undefined && { rounds: roundsMax }),
     ...(protocol.constraint && { constraint: true }),
   };
 }
@@ -83,7 +86,7 @@ export function isDeclared(scope: Scope, declared: Scope): boolean {
  * samples of very long waits counts as containing all such waits.
  */
 export function includes(outer: Scope, inner: Scope): boolean {
-  const limits = ['events', 'depth', 'copies', 'faults'] as const;
+  const limits = ['events', 'depth', 'copies', 'rounds', 'faults'] as const;
   if (limits.some((limit) => (outer[limit] ?? Infinity) < (inner[limit] ?? Infinity))) return false;
   if (outer.constraint && !inner.constraint) return false;
   if (listBudgets(outer.budgets).some((one) => one.max < budgetFor(inner.budgets, one)))

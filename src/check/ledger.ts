@@ -283,7 +283,7 @@ function rankOfScope({ within, notes }: NoRun, declared: Scope) {
     Object.keys(limits).length,
     Number(grid?.sampledAfterMs !== undefined),
     -(grid?.untilMs ?? grid?.sampledAfterMs ?? Infinity),
-    ...[limits.events, limits.depth, limits.copies].map((max = Infinity) => -max),
+    ...[limits.events, limits.depth, limits.copies, limits.rounds].map((max = Infinity) => -max),
   ];
 }
 

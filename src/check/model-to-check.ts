@@ -54,6 +54,7 @@ const checkOptionKeys: Keys<AsyncCheckOptions> = {
   budgets: true,
   eventsMax: true,
   copiesMax: true,
+  roundsMax: true,
   sampledAfterMs: true,
   bytesMax: true,
   timeMax: true,

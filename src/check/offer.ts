@@ -87,7 +87,7 @@ export function intersectScopes(one: Scope, other: Scope): Scope {
   const both = {
     ...one,
     ...other,
-    ...lowest(one, other, ['events', 'depth', 'copies', 'faults']),
+    ...lowest(one, other, ['events', 'depth', 'copies', 'rounds', 'faults']),
     ...(budgets.length > 0 && {
       budgets: budgetsFrom(budgets.toSorted((high, low) => low.max - high.max)),
     }),
@@ -163,6 +163,7 @@ function countDeclarations(offered: Scope, declared: Scope): readonly Declaratio
     // `depthMax` counts states, and not steps.
     ['depth', 'depthMax', 1],
     ['copies', 'copiesMax', 0],
+    ['rounds', 'roundsMax', 0],
   ] as const;
   return counts.flatMap(([limit, name, offset]) => {
     const max = offered[limit] ?? Infinity;

@@ -81,6 +81,8 @@ function searchText(progress: CheckProgress, seconds: number): string {
   if (search === 'climb') return `random runs beyond the bound${time}: ${grouped(generated)} steps`;
   if (search === 'zones')
     return `zones: ${grouped(progress.distinct)} found, ${grouped(progress.frontier)} to do`;
+  if (progress.round !== undefined)
+    return `round ${grouped(progress.round)}: ${grouped(progress.distinct)} nodes`;
   const counts = countsText(progress, seconds);
   const name = progress.bound === undefined ? search : `bound ${grouped(progress.bound)}`;
   return name === undefined ? counts : `${name}${time}: ${counts}`;

@@ -328,6 +328,11 @@ export function notAskedIn({ protocol, properties }: Model): readonly string[] {
   return Object.keys(protocol.properties).filter((name) => !Object.hasOwn(properties, name));
 }
 
+/** Whether a property applies to the parameters of a model. A search may still leave it out. */
+export function appliesTo(model: Model, name: string): boolean {
+  return model.protocol.properties[name]?.asked?.(model.parameters, countedFaults(model)) ?? true;
+}
+
 /**
  * The properties that apply to a model's parameters and faults, and why its faults rule out others.
  */

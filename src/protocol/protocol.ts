@@ -213,6 +213,12 @@ export interface ProtocolDeclaration<
    */
   readonly copiesMax?: ByParameters<ValuesOf<Parameters>, number | undefined>;
   /**
+   * A bound for untimed models whose roles count terms, ballots or epochs. Invariants, step
+   * invariants and properties of pairs then pass if they hold while no process gets beyond this
+   * round. The result names the field that counts.
+   */
+  readonly roundsMax?: ByParameters<ValuesOf<Parameters>, number | undefined>;
+  /**
    * Lets a check pass when charts read the clock and it can't prove a result for all time. Waits of
    * up to this many milliseconds are then checked exactly, and longer waits are only sampled.
    */
@@ -363,7 +369,10 @@ export interface Protocol {
   readonly boundsFor?: (
     parameters: ParameterValues,
   ) => Partial<
-    Record<'eventsMax' | 'depthMax' | 'copiesMax' | 'sampledAfterMs', number | undefined>
+    Record<
+      'eventsMax' | 'depthMax' | 'copiesMax' | 'roundsMax' | 'sampledAfterMs',
+      number | undefined
+    >
   >;
   /** The properties by name. Those that monitors define come last. */
   readonly properties: Readonly<Record<string, Property>>;
@@ -420,6 +429,7 @@ const declarationKeys: Keys<ProtocolDeclaration<never, never, never>> = {
   eventsMax: true,
   depthMax: true,
   copiesMax: true,
+  roundsMax: true,
   sampledAfterMs: true,
   properties: true,
   monitors: true,
@@ -534,6 +544,7 @@ export function defineProtocol<
       eventsMax: valueFor(declaration.eventsMax, parameters),
       depthMax: valueFor(declaration.depthMax, parameters),
       copiesMax: valueFor(declaration.copiesMax, parameters),
+      roundsMax: valueFor(declaration.roundsMax, parameters),
       sampledAfterMs: valueFor(declaration.sampledAfterMs, parameters),
     }),
     properties: ownRecord(joined(properties, monitored)),

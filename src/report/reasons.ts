@@ -87,9 +87,13 @@ export function reasonsOf(explanation: TraceExplanation = {}): Reasons {
     },
     observedIn: (step) => {
       const all = observed.get(step) ?? [];
-      const texts = all.slice(-observationsMax).map(({ event: { from, ...event } }) => {
-        return `${step === 0 ? `${String(from)} ` : ''}observes ${stimulusText(event)}`;
-      });
+      const texts = all
+        .slice(-observationsMax)
+        .map(({ event: { from, ...event }, conflictsWith }) => {
+          const mark =
+            conflictsWith === undefined ? '' : `conflicts with ${placeText(conflictsWith, step)}: `;
+          return `${mark}${step === 0 ? `${String(from)} ` : ''}observes ${stimulusText(event)}`;
+        });
       return all.length > texts.length
         ? [`${all.length} observations, ending with:`, ...texts]
         : texts;
@@ -106,6 +110,11 @@ export function reasonsOf(explanation: TraceExplanation = {}): Reasons {
       paths.every(([of, field]) => of !== process || ['context', 'id', 'role'].includes(field!)),
     words: wordsIn(stateLooks),
   };
+}
+
+function placeText(other: number, step: number): string {
+  if (other === 0) return 'the start';
+  return other === step ? 'this step' : `step ${other}`;
 }
 
 /**

@@ -80,7 +80,15 @@ type CoverageFact =
    * A search has covered all runs: with steps at any moment, not just at ticks, and however high
    * counters get.
    */
-  { readonly kind: 'all runs covered' } | CompletedBound | CompletedBudgets;
+  { readonly kind: 'all runs covered' } | CompletedBound | CompletedBudgets | CompletedRounds;
+
+/** The terms, ballots or epochs within which a search has covered all runs. */
+interface CompletedRounds {
+  readonly kind: 'completed rounds';
+  readonly count: number;
+  /** What `SearchStatus.ownWork` was at the end of the last one. */
+  readonly work: number;
+}
 
 /**
  * The highest bound on the length of runs within which a search has visited all states and judged

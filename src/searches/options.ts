@@ -40,6 +40,12 @@ export interface CheckOptions
    */
   readonly copiesMax?: number | undefined;
   /**
+   * If roles count terms, ballots or epochs, their invariants may pass if they hold while no process
+   * gets beyond this round. Only the default search applies this bound. By default, it is the
+   * protocol's `roundsMax`.
+   */
+  readonly roundsMax?: number | undefined;
+  /**
    * Lets a model that reads the clock pass without a proof. The check must try every wait up to
    * this many milliseconds, and only samples of longer waits. By default, it is the protocol's
    * `sampledAfterMs`.

@@ -1,7 +1,7 @@
 /** What every search hands back when it ends. The check builds its result from these outcomes. */
 import type { SpecCoverage } from './exercised-parts.ts';
 import type { StateSlots } from '../engine/system/state-slots.ts';
-import type { SearchResult } from '../engine/verdict/verdict.ts';
+import type { PropertyResult, SearchResult } from '../engine/verdict/verdict.ts';
 import type { Ledger } from './ledger-entry.ts';
 import type { Growth } from './growth.ts';
 import type { SearchRun } from '../engine/verdict/search-run.ts';
@@ -81,7 +81,8 @@ export interface StoredRun extends SearchRun {
  * symmetric processes. `covering` decides safety for any number of equal messages, and `bounded`
  * decides the other properties with a bound on these copies. If something keeps growing, `cheapest`
  * checks all runs up to a bound on timeouts and stimuli, and the `climb` samples longer runs.
- * `zones` decide safety, deadlocks and liveness for all times and counters. The name `long run` is
+ * `zones` decide safety, deadlocks and liveness for all times and counters, and `rounds` decides
+ * safety one term, ballot or epoch at a time. The name `long run` is
  * accepted by this type, but never occurs in a result.
  */
 export type SearchName = (typeof searchNames)[number] | 'long run';
@@ -98,6 +99,7 @@ export const searchNames = [
   'climb',
   'walks',
   'zones',
+  'rounds',
 ] as const;
 
 /** What one of the searches that took turns has done. */
@@ -179,9 +181,13 @@ export function hasLongerRuns({
   model,
   frontier = 0,
   constrainedStates = 0,
-}: Partial<
-  Pick<SearchResult, 'bound' | 'aging' | 'model' | 'frontier' | 'constrainedStates'>
->): boolean {
+  properties = [],
+}: Partial<Pick<SearchResult, 'bound' | 'aging' | 'model' | 'frontier' | 'constrainedStates'>> & {
+  readonly properties?: readonly Pick<PropertyResult, 'scope'>[];
+}): boolean {
   const hasMoreWork = model?.budgets !== undefined && constrainedStates > 0;
-  return hasMoreWork || bound !== undefined || aging?.why !== undefined || frontier > 0;
+  const hasMoreRounds = properties.some(({ scope }) => scope?.rounds !== undefined);
+  return (
+    hasMoreWork || hasMoreRounds || bound !== undefined || aging?.why !== undefined || frontier > 0
+  );
 }

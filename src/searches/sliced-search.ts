@@ -107,6 +107,10 @@ export interface SearchStatus {
   readonly hasFinding?: boolean;
   /** The caller's limit, such as `statesMax`, that has ended the search. */
   readonly limit?: EarlyEnding | undefined;
+  /** The properties that the search has turned out not to decide. */
+  readonly givenUp?: readonly string[];
+  /** A property without which the search would have far fewer states. */
+  readonly hinderedBy?: string | undefined;
   /** Why the search can't prove some properties, as a clause for the result. */
   readonly unsuited?: string | undefined;
 }

@@ -1,5 +1,5 @@
 /** A check of several properties decides whatever separate checks would. */
-import { check, defineProtocol, role, type Protocol } from 'faultline';
+import { check, defineProtocol, role, send, type Protocol } from 'faultline';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine } from 'xstate';
 import type { View } from '../../../src/protocol/view.ts';
@@ -79,5 +79,52 @@ describe("A property that zones can't represent", () => {
       verdicts,
     );
     expect(zones?.proved).toEqual([Object.keys(verdicts)[0]]);
+  });
+});
+
+/** A client that asks forever. The server only handles the first request, so the rest pile up. */
+const retrying: Protocol = defineProtocol({
+  id: 'retrying',
+  roles: () => ({
+    client: role(
+      createMachine({
+        initial: 'asking',
+        states: {
+          asking: {
+            entry: send('server', { type: 'ask' }),
+            after: { 1000: { target: 'asking', reenter: true } },
+            on: { poll: { actions: send('server', { type: 'poll' }) } },
+          },
+        },
+      }),
+    ),
+    server: role(
+      createMachine({
+        initial: 'serving',
+        states: { serving: { entry: send('client', { type: 'hello' }) } },
+      }),
+    ),
+  }),
+  network: { loss: { max: 1 } },
+  properties: ({ alwaysEventually, alwaysReachable, ltl, invariant }) => {
+    const asks = (view: View) => view.process('client').matches('asking');
+    return {
+      alive: alwaysEventually('the client keeps asking', asks),
+      next: ltl('it asks again', { formula: '[] (asks -> X asks)', where: { asks } }),
+      goal: alwaysReachable('it can ask', asks),
+      known: invariant('all messages are known', (view) =>
+        view.messages.every(({ type }) => !!type),
+      ),
+    };
+  },
+});
+
+describe('A property that notices obsolete messages', () => {
+  const verdictOnAlive = async (only: string[]) =>
+    (await check(retrying, { only })).properties.find(({ name }) => name === 'alive')!.verdict;
+
+  it.each(['next', 'goal', 'known'])('leaves the proof of another one intact: %s', async (name) => {
+    expect(await verdictOnAlive(['alive'])).toBe('holds');
+    expect(await verdictOnAlive(['alive', name])).toBe('holds');
   });
 });

@@ -1,4 +1,4 @@
-import { bounds } from '../model.ts';
+import { model } from '../model.ts';
 import type { View } from '../parameters.ts';
 import * as leases from './leases.ts';
 import { membershipsOf } from './members.ts';
@@ -9,20 +9,29 @@ import * as transfer from './transfer.ts';
 
 /** The bounds of `model.ts` for a server with extensions, and the bounds of the extensions. */
 export function isWithinBounds(view: View): boolean {
+  return (
+    (view.parameters.paper ? model.constraint?.(view) === true : isWithinCoreBounds(view)) &&
+    reads.isWithinBounds(view) &&
+    leases.isWithinBounds(view) &&
+    transfer.isWithinBounds(view) &&
+    preVote.isWithinBounds(view)
+  );
+}
+
+function isWithinCoreBounds(view: View): boolean {
   const given = view.parameters;
   const servers = view.all('server');
   return (
-    servers.every(({ context }) => bounds.terms(context, given)) &&
+    servers.every(({ context }) => context.currentTerm <= given.terms) &&
     (given.timed || skipsNoTerm(view)) &&
     // A log exceeds the bound only when a leader appends an entry requested by a client.
     servers.every(
       (server) => !server.matches('leader') || requestsIn(server.context.log) <= given.entries,
     ) &&
-    reads.isWithinBounds(view) &&
-    (given.timed || servers.every(({ context }) => bounds.candidates(context, given))) &&
-    leases.isWithinBounds(view) &&
-    transfer.isWithinBounds(view) &&
-    preVote.isWithinBounds(view)
+    (given.timed ||
+      servers.every(
+        ({ id, context }, index) => context.votedFor !== id || index < given.candidates,
+      ))
   );
 }
 

@@ -29,11 +29,12 @@ function withFewerReplies(chart: FullChart): FullChart {
   });
 }
 
-/** Every model of the spec has this extension. */
+/** Every model of the spec has this extension, except that of the paper. */
 export const changes = [withFewerReplies];
 
-/** The option. */
+/** The options. */
 export const parameters = {
+  paper: boolean({ says: 'whether to check figure 2 with every reply, and only figure 3' }),
   stale: boolean({ says: 'whether servers reply to requests of old terms' }),
 };
 
@@ -41,21 +42,23 @@ export const parameters = {
  * Whether servers refuse old terms. A leader that ignores candidates learns of a newer term only
  * from these refusals.
  */
-export const answersStale = ({ stale, checkQuorum }: Given) => stale || checkQuorum;
+export const answersStale = ({ paper, stale, checkQuorum }: Given) => paper || stale || checkQuorum;
 
 /** The rules of figure 2 that a model leaves out. */
 export const differencesFor = (given: Given) => [
   !answersStale(given) &&
     'requests of old terms get no refusal (rule 1 of both RPCs; --stale sends it)',
-  !given.checkQuorum && 'a heartbeat for an empty log gets no reply',
+  !given.checkQuorum && !given.paper && 'a heartbeat for an empty log gets no reply',
 ];
 
 /** The named models. */
 export const sizes = {
   stale: { candidates: 2, stale: true },
+  full: { paper: true, terms: 4, entries: 2, crashes: 3 },
 } satisfies Sizes;
 
 /** What each size is for. */
 export const sizeDescriptions = {
   stale: 'servers reply to requests of old terms',
+  full: 'the unaltered chart, with 3 servers that all start elections, 4 terms, 2 entries, and any number of crashes',
 } satisfies Record<keyof typeof sizes, string>;

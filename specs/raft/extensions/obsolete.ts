@@ -12,13 +12,11 @@ export const parameters = {
 /** The named models that are too large without this option. */
 export const sizes = {
   'figure-8': { candidates: 2, terms: 4, prunes: true },
-  full: { candidates: 3, terms: 3, entries: 2, prunes: true },
 } satisfies Sizes;
 
 /** What each size is for. */
 export const sizeDescriptions = {
   'figure-8': 'four elections, as figure 8 of the paper needs',
-  full: '3 servers that all start elections, 3 terms, 2 entries, and any loss or duplication of messages',
 } satisfies Record<keyof typeof sizes, string>;
 
 /**
@@ -27,7 +25,8 @@ export const sizeDescriptions = {
  */
 export function dropsObsolete(given: Given): boolean {
   const { servers, stale, prevote, checkQuorum, amnesias } = given;
-  const doOldOnesMatter = stale || prevote || checkQuorum || given.timed || amnesias > 0;
+  const doOldOnesMatter =
+    given.paper || stale || prevote || checkQuorum || given.timed || amnesias > 0;
   return (servers >= 5 || given.leases || given.prunes) && !doOldOnesMatter;
 }
 

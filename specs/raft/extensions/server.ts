@@ -24,7 +24,7 @@ import * as transfer from './transfer.ts';
 export function chartWith(given: Given): FullChart {
   // An extension builds on the transitions of those above it.
   const changes = [
-    ...fewerReplies.changes,
+    ...fewerReplies.changes.map((change) => !given.paper && change),
     ...clients.changesFor(given),
     ...preVote.changesFor(given),
     ...membership.changesFor(given),

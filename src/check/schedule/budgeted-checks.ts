@@ -233,6 +233,7 @@ export class BudgetedChecks implements SlicedSearch {
       {
         ...{ statesMax, bytesMax, keepGoing, compareAll, ignored, isPauseDue },
         copiesMax: options.copiesMax,
+        roundsMax: options.roundsMax,
         sampledAfterMs: options.sampledAfterMs,
         onProgress: (progress) => (this.#progress = { ...progress, budget: max }),
       },

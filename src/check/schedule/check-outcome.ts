@@ -68,7 +68,7 @@ export function outcomeOf(check: CheckState): CheckOutcome {
   const found = judged(check, counted);
   const { entries, properties, verdict, grounds } = found;
   const own = outcomeOn(check, counted, found);
-  const { hasGivenUp, ...main } = own;
+  const { hasGivenUp, rounds: _, ...main } = own;
   const ending = endingOf(check, own, found);
   const isTimeUp = ending === 'interrupted' && check.options.signal?.aborted !== true;
   const hasClimbed = ofKind(entries, 'fact').some(({ fact }) => fact.kind === 'climbed');
@@ -88,6 +88,7 @@ export function outcomeOf(check: CheckState): CheckOutcome {
     traces: grounds.some(({ entry }) => isMaybeLonger(entry)) ? 'as found' : 'shortest',
     doubts: doubtsOf(check, counted, own, found),
     ...searchesOf(check, counted, found),
+    ...roundsOf(found),
     ...(isBeyond && check.stop === undefined && { climbed: check.fact('trend')!.highest }),
     // If the reported counts come from an inner check with chosen budgets, keep that check's
     // `zones` and `aging`.
@@ -305,7 +306,7 @@ function outcomeOn(check: CheckState, variant: Variant, { grounds }: Judged): Ch
     knownSteps: [...tables].map((one) => ({ ...one, properties: byTables.get(one) ?? [] })),
   };
   const hasBound = main.bound?.isChosen ?? (isCutShort(ending) && mayChooseBound(variant));
-  return hasBound ? withChosenBound(check, searches, outcome) : outcome;
+  return hasBound || variant.hasChosenRounds ? withChosenBound(check, searches, outcome) : outcome;
 }
 
 /**
@@ -532,6 +533,13 @@ function statesInBudgets(check: CheckState, name: SearchName): number {
   const outcome: CheckOutcome | undefined = check.last('budgets')?.outcomes[0];
   const { searches = [{ name: 'plain', states: outcome?.distinctStates ?? 0 }] } = outcome ?? {};
   return searches.find((one) => one.name === name)?.states ?? 0;
+}
+
+/** The field `rounds` of the result, with the properties whose verdicts rest on that search. */
+function roundsOf({ grounds }: Judged): Pick<CheckOutcome, 'rounds'> {
+  const own = grounds.filter(({ entry }) => entry.kind === 'no run' && entry.by === 'rounds');
+  const rounds = own[0]?.from?.outcome?.rounds;
+  return rounds ? { rounds: { ...rounds, proved: own.map(({ entry }) => entry.property) } } : {};
 }
 
 /**

@@ -5,11 +5,12 @@
  */
 import { hasLeftConstraint } from '../../engine/system/time/horizon.ts';
 import { isCoverable, whyMessagesHinder } from '../../engine/system/unbounded-messages.ts';
-import { needsAllMessages } from '../../engine/verdict/obsolete-reduction.ts';
+import { whyModelNotices } from '../../engine/verdict/obsolete-reduction.ts';
 import { SpecError } from '../../engine/verdict/trace.ts';
 import type { Model } from '../../protocol/model.ts';
 import { isLiveness } from '../../protocol/property.ts';
 import type { CompletedBudgets } from '../../searches/model-facts.ts';
+import { suitsRounds } from '../../searches/rounds/scope.ts';
 import { isZoneProperty } from '../../searches/zones/scope.ts';
 import { hasManyTicks } from '../ledger.ts';
 import { missesMoments } from '../outcome-entries.ts';
@@ -17,6 +18,7 @@ import type { CheckState } from './check-state.ts';
 import { hasUnboundedCopies, workAtEnd, workToDepth } from './estimates.ts';
 import {
   growthIn,
+  hasManyRounds,
   hasProver,
   isCutByStates,
   isInfinite,
@@ -37,14 +39,18 @@ const conditions = {
   'a role is symmetric': ({ model }) => hasSymmetricProcesses(model),
   'processes send messages': ({ model, first }) =>
     model.processes.length > 1 || !first!.knows('no messages'),
+  'untimed processes of your own send messages': ({ model, first }) =>
+    suitsRounds(model) && first!.work > 0 && !first!.knows('no messages'),
   'one message can block another': ({ model }) => whyMessagesHinder(model) !== undefined,
-  'nothing notices obsolete messages': ({ model }) => needsAllMessages(model) === undefined,
+  'obsolete messages hold nothing up': ({ model }) => whyModelNotices(model) === undefined,
   'ignored messages are errors': ({ options }) => options.ignored === 'error',
   'you set `statesMax`': ({ options }) => options.statesMax !== undefined,
+  'you set `roundsMax`': ({ options }) => options.roundsMax !== undefined,
   'the check is of a mutant or of one budget, or runs in the lab': ({
     check: { options, settings, starts },
   }) => (options.mutant ?? settings.hasChosenBudgets) !== undefined || starts?.zones === undefined,
-  'liveness has budgets': ({ model }) => hasBudgetedLiveness(model),
+  'only liveness within budgets is left': (variant) =>
+    hasBudgetedLiveness(variant.model) && !variant.hasOpen((property) => !isLiveness(property)),
   'your bounds may cut off runs': ({ check }) => {
     if (check.model.time.horizon !== undefined) return check.doubtfulAtHorizon.length === 0;
     // With a clock, aging needs the durations that zones collect, even if zones can prove nothing.
@@ -225,6 +231,8 @@ function needsBudgets(check: CheckState): boolean {
   // model.
   if (options.mutant !== undefined || variants.some(isCutByStates)) return false;
   if (check.hasAllRuns || check.isDecidedByAging) return false;
+  // Budgets that allow so many rounds would be far too costly.
+  if (primary.isOver && hasManyRounds(primary)) return false;
   // A result for a limited number of copies covers any number of retries, which budgets don't.
   if (primary.timing === 'declared' && primary.isDecided) return false;
   if (variants.some(needsBound)) return true;
@@ -237,7 +245,7 @@ export function restsOnChosenBound(check: CheckState): boolean {
   const { eventsMax, depthMax, mutant } = check.options;
   if ((eventsMax ?? depthMax ?? mutant ?? check.settings.hasChosenBudgets) !== undefined)
     return false;
-  if (check.isCoveredInBudgets) return true;
+  if (check.isCoveredInBudgets || check.primary.hasChosenRounds) return true;
   const aged = check.last('aging');
   const variant = aged ?? check.primary;
   if (variant.isDecided) return false;

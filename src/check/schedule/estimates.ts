@@ -43,7 +43,9 @@ const hopefulFactor = 10;
 export function isAhead(search: ScheduledSearch): boolean {
   const { variant, row } = search;
   const { running } = variant;
-  const symbolic = running.find((one) => one.row.stores === 'sets of states');
+  const symbolic = running.find(
+    (one) => one.row.stores === 'sets of states' && decidesAllOpen(one),
+  );
   // If the symbolic search has found all states, it only has to decide the properties, so it alone
   // counts as likely to give the result.
   if (symbolic?.status.hasVerdicts === true) return search === symbolic;
@@ -51,6 +53,9 @@ export function isAhead(search: ScheduledSearch): boolean {
   // search is likely to give the result.
   if (favorsCovering(variant)) return row.stores === 'any number of copies';
   const deepest = deepestOf(running.filter(decidesAllOpen));
+  // A search that has left out some properties is the only hope for the others, if no search for all
+  // of them can finish.
+  if (search.model !== variant.model && (deepest?.knows('unbounded messages') ?? true)) return true;
   // If the symbolic search is far faster than the plain search, the symbolic search is ahead. The
   // deepest search that merges states, as by symmetry, also counts as ahead: each of its states
   // stands for an unknown number of others, so its speed can't be compared.

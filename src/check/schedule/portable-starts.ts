@@ -1,6 +1,6 @@
 /** Connects each search that needs no Node with the check that runs it. The lab has only these. */
 import { isCoverable } from '../../engine/system/unbounded-messages.ts';
-import { hasClocks } from '../../protocol/model.ts';
+import { hasClocks, type Model } from '../../protocol/model.ts';
 import { showsWitness } from '../../protocol/property-scopes.ts';
 import { ClimbSearch, climbForWaits } from '../../searches/climb/adapter.ts';
 import { Climb } from '../../searches/climb/climb.ts';
@@ -8,6 +8,7 @@ import { CoveringSearches, whyNotCovering } from '../../searches/covering/adapte
 import { BoundedSearch } from '../../searches/covering/bounded.ts';
 import { ExplicitSearch } from '../../searches/plain/adapter.ts';
 import { CheapestSearch } from '../../searches/plain/cheapest.ts';
+import { RoundsSearch } from '../../searches/rounds/adapter.ts';
 import { askingOnly, type EarlyTrace, type SlicedSearch } from '../../searches/sliced-search.ts';
 import { SymbolicSearch } from '../../searches/symbolic/adapter.ts';
 import { WalkSearch } from '../../searches/walks/adapter.ts';
@@ -16,7 +17,7 @@ import { ofKind, resultsFrom } from '../ledger.ts';
 import { BudgetedChecks } from './budgeted-checks.ts';
 import { holds, restsOnChosenBound } from './conditions.ts';
 import { levelsOf } from './estimates.ts';
-import { isCutByStates, needsBound } from './prospects.ts';
+import { hasEnoughRounds, isCutByStates, needsBound } from './prospects.ts';
 import { entriesOfSearches } from './scheduled-search.ts';
 import type { Starts } from './scheduler-settings.ts';
 import { wantsLongTraces } from './shares.ts';
@@ -30,11 +31,15 @@ export const portableStarts = {
   aging: startPlain,
   horizon: startPlain,
   climb: startClimb,
+  rounds: (variant) =>
+    new RoundsSearch(askingOnly(variant.model, variant.open), variant.options, () =>
+      hasEnoughRounds(variant),
+    ),
   covering: startCovering,
   symbolic: startSymbolic,
-  reduced: (variant) => new ExplicitSearch(variant.model, optionsWithInference(variant)),
-  symmetric: (variant) =>
-    new ExplicitSearch(variant.model, { ...optionsWithInference(variant), symmetry: true }),
+  reduced: (variant, model) => new ExplicitSearch(model, optionsWithInference(variant)),
+  symmetric: (variant, model) =>
+    new ExplicitSearch(model, { ...optionsWithInference(variant), symmetry: true }),
   bounded: startBounded,
   walks: startWalks,
   budgets: (variant) =>
@@ -83,14 +88,16 @@ function startCovering(variant: Variant): SlicedSearch | string {
   );
 }
 
-function startSymbolic(variant: Variant): SlicedSearch {
-  const { model, options } = variant;
+function startSymbolic(variant: Variant, model: Model): SlicedSearch {
+  const { options } = variant;
   // The slices of the symbolic search must not depend on the clock, so its `isPauseDue` always
   // returns false. The function is still passed, because its presence tells the search to end at
   // once after an interruption.
   const isPauseDue = options.isPauseDue && (() => false);
   const aided = withAids({ ...options, isPauseDue });
-  return new SymbolicSearch(model, aided, { explicitStatesMax: 0 }, () => shortestIn(variant));
+  return new SymbolicSearch(model, aided, { explicitStatesMax: 0 }, () =>
+    shortestIn(variant).filter(({ name }) => Object.hasOwn(model.properties, name)),
+  );
 }
 
 /** The shortest traces that the searches of a variant have found, which no other need look for. */

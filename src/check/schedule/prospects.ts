@@ -101,3 +101,26 @@ export function needsBound(variant: Variant): boolean {
 export function isCutByStates({ searches, check }: Variant): boolean {
   return searches.some(({ limit }) => limit === 'statesMax') && !check.settings.workMax;
 }
+
+/** Few bugs need more than six terms or ballots, and fewer than three are not worth an offer. */
+const roundCounts = { few: 3, many: 6 };
+
+/** Whether a search has covered all runs of a variant for many terms, ballots or epochs. */
+export function hasManyRounds({ check }: Variant): boolean {
+  return (check.fact('completed rounds')?.count ?? 0) > roundCounts.many;
+}
+
+/**
+ * Whether the search by rounds should end, and offer its completed rounds as a bound. It goes on for
+ * as many rounds as are cheap.
+ */
+export function hasEnoughRounds(variant: Variant): boolean {
+  const { check, options, searches } = variant;
+  if (options.roundsMax !== undefined || check.settings.hasChosenBudgets === true) return false;
+  const { status } = searches.find(({ row }) => row.stores === 'rounds')!;
+  if ((check.fact('completed rounds')?.count ?? 0) <= roundCounts.few) return false;
+  // If only messages pile up, the rounds may still end.
+  const isEndless = mayChooseBound(variant) && !growthIn(variant)!.isOfMessages;
+  const workMax = hasManyRounds(variant) ? workLimits.widen : workLimits.offer;
+  return isEndless && (status.ownWork ?? 0) >= workMax;
+}

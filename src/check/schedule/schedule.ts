@@ -273,7 +273,7 @@ export class Scheduler {
     const { processes } = variant.model;
     if (this.check.primary.allowsHelpers && processes.length > 1 && !hasClocks(variant.model))
       this.check.steps ??= new SharedSteps(processes);
-    const sliced = this.#startOf(id)!(variant);
+    const sliced = this.#startOf(id)!(variant, search.model);
     if (typeof sliced === 'string') {
       search.status = { states: 0, unsuited: sliced };
       this.#release(search, 'finished');
@@ -310,9 +310,19 @@ export class Scheduler {
       }
       this.#noteReport(search, sliced);
       addTraces(search, sliced);
+      this.#restartIfHindered(search);
     } finally {
       this.#charge(search, search.work - workBefore);
     }
+  }
+
+  /** Starts a search again without a property that hinders it, as if the others were checked alone. */
+  #restartIfHindered(search: ScheduledSearch): void {
+    const { hindrance } = search;
+    if (hindrance === undefined) return;
+    this.#release(search, 'postponed');
+    search.leaveOut(hindrance);
+    search.restart();
   }
 
   /**
@@ -330,6 +340,7 @@ export class Scheduler {
     const { model, reached } = this.check;
     const { tables } = sliced;
     search.status = sliced.status();
+    for (const name of search.status.givenUp ?? []) search.leaveOut(name);
     search.facts = sliced.facts?.() ?? [];
     search.progress = sliced.progress();
     // Record which transitions the search has taken, unless it has wrongly dropped a message as

@@ -1,10 +1,11 @@
 /** The record that the schedule keeps of each search that has started. */
 import type { CheckProgress } from '../../engine/verdict/verdict.ts';
+import type { Model } from '../../protocol/model.ts';
 import type { Property } from '../../protocol/property.ts';
 import type { Ledger } from '../../searches/ledger-entry.ts';
 import type { FactOf, ModelFact } from '../../searches/model-facts.ts';
 import type { EarlyEnding, SearchName, SearchOutcome } from '../../searches/outcome.ts';
-import { noProgress, type SearchStatus } from '../../searches/sliced-search.ts';
+import { askingOnly, noProgress, type SearchStatus } from '../../searches/sliced-search.ts';
 import { searchTable, type RowId, type SearchRow } from './table.ts';
 import type { Variant } from './variant.ts';
 
@@ -48,17 +49,40 @@ export class ScheduledSearch {
   limit: EarlyEnding | undefined;
   /** Why the search doesn't suit the model, if an error has shown that. */
   refusal: string | undefined;
+  /** The variant's model, without the properties that the search leaves to others. */
+  model: Model;
 
   constructor(id: RowId, variant: Variant) {
     this.id = id;
     this.row = searchTable[id];
     this.name = this.row.name === 'plain' ? nameOfPlain(variant) : this.row.name;
     this.variant = variant;
+    this.model = variant.model;
+    for (const [name, property] of Object.entries(variant.model.properties))
+      if (this.row.leavesOut?.(property, variant.model) === true) this.leaveOut(name);
+  }
+
+  /** Leaves a property to the other searches. */
+  leaveOut(name: string): void {
+    const others = Object.keys(this.model.properties).filter((one) => one !== name);
+    this.model = askingOnly(this.model, others);
+  }
+
+  /** The property that hinders this search, if it should start again without that one. */
+  get hindrance(): string | undefined {
+    const { hinderedBy: name } = this.status;
+    if (name === undefined || !Object.hasOwn(this.model.properties, name)) return undefined;
+    const { open, model } = this.variant;
+    const hasOthers = open.some((one) => one !== name && this.decides(model.properties[one]!));
+    const mayLeave = this.row.givesUpHindrances === true || !open.includes(name);
+    return hasOthers && mayLeave ? name : undefined;
   }
 
   /** Whether this search can decide a property. */
   decides(property: Property): boolean {
-    return this.row.decides?.(property) ?? true;
+    const isAsked =
+      this.model === this.variant.model || Object.values(this.model.properties).includes(property);
+    return isAsked && (this.row.decides?.(property) ?? true);
   }
 
   /** The fact of one kind that this search has found out, if any. */

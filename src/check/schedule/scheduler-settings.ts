@@ -1,12 +1,17 @@
 import type { SharedSteps } from '../../engine/system/shared-steps.ts';
 import type { StateSlots } from '../../engine/system/state-slots.ts';
+import type { Model } from '../../protocol/model.ts';
 import type { SearchName } from '../../searches/outcome.ts';
 import type { SlicedSearch } from '../../searches/sliced-search.ts';
 import type { RowId } from './table.ts';
 import type { Variant } from './variant.ts';
 
-/** Starts a search on a variant. Returns a reason instead if the search doesn't suit the model. */
-export type StartSearch = (variant: Variant) => SlicedSearch | string;
+/**
+ * Starts a search on a variant. Returns a reason instead if the search doesn't suit the model.
+ *
+ * @param model - The variant's model, without the properties that this search leaves to others.
+ */
+export type StartSearch = (variant: Variant, model: Model) => SlicedSearch | string;
 
 /** How to start the rows of the table of searches. A check skips the rows that are left out. */
 export type Starts = Readonly<Partial<Record<RowId, StartSearch>>>;

@@ -2,6 +2,8 @@
  * Applies the table of searches: whether a search starts, and which share of the work it gets until
  * it ends. These rules read a search's row, and never its name.
  */
+import { showsWitness } from '../../protocol/property-scopes.ts';
+import type { Property } from '../../protocol/property.ts';
 import type { CheckState } from './check-state.ts';
 import { holds, isSlow, restsOnChosenBound, rowOf, workIn } from './conditions.ts';
 import {
@@ -25,6 +27,8 @@ const shares = {
   trial: { weight: 40, isAwaited: true, isTrial: true },
   /** The search has found a trace, which would be lost if the check ended before it is shortened. */
   finding: { weight: 40, isAwaited: true },
+  /** The prover is far faster than the others for such a model, but can't be compared with them. */
+  leading: { weight: 10, isAwaited: true },
   /** The search will most likely give the result. */
   full: { weight: 1, isAwaited: true },
   /** The prover is behind, but may still overtake the others. */
@@ -46,6 +50,8 @@ const shares = {
  * so that it isn't stopped just before its end.
  */
 const overrunFactor = 1.3;
+/** A round is expected to take at most this many times the work of all earlier ones. */
+const roundGrowthMax = 30;
 /** If limits have ended all provers, random runs get this fraction of the work done so far. */
 const lastResortFraction = 0.1;
 
@@ -102,6 +108,7 @@ function shareOfUndecided(search: ScheduledSearch): WorkShare | undefined {
   const { variant, row } = search;
   if (variant.timing === 'endless') return shareOfClimb(search);
   if (variant.timing === 'zones') return shareOfZones(search);
+  if (row.stores === 'rounds') return shareOfRounds(search);
   if (row.proves === 'nothing') return shareOfWalks(search);
   return row.phase === 'bound' && !variant.isFurtherGrid
     ? shareOfBounding(search)
@@ -167,6 +174,31 @@ function shareOfZones(search: ScheduledSearch): WorkShare | undefined {
   const openCount = variant.open.filter((name) => decides!(check.model.properties[name]!)).length;
   if (canProve && work < openCount * usual && !check.isFinal) return shares.full;
   return shares.background;
+}
+
+/**
+ * The search by rounds leads as long as each round ends soon, compared with the earlier ones. It adds
+ * behavior, so a round can be endless even in a finite model.
+ */
+function shareOfRounds(search: ScheduledSearch): WorkShare | undefined {
+  const { variant, id, status } = search;
+  if (search.work < workIn(rowOf(id).trial!, variant)) return shares.trial;
+  const { ownWork = 0 } = status;
+  const workBefore = search.fact('completed rounds')?.work ?? 0;
+  const isWithin = (work: number) => ownWork < work + roundGrowthMax * workBefore;
+  const isNeeded = (property: Property) => !showsWitness(property.kind);
+  const suffices = !variant.hasOpen((one) => isNeeded(one) && !search.decides(one));
+  if (suffices && isWithin(workLimits.look)) {
+    const hasRival = variant.running.some(isHalfDone) || variant.check.fact('trend')?.isRising;
+    return hasRival === true ? shares.full : shares.leading;
+  }
+  if (needsBound(variant)) {
+    const isAsked = variant.options.roundsMax !== undefined;
+    return isWithin(isAsked ? workLimits.prove : workLimits.attempt) ? shares.full : undefined;
+  }
+  if (hasOutlastedOthers(search)) return undefined;
+  const hasMoreHope = suffices || !variant.running.some((one) => one !== search && mayProve(one));
+  return hasMoreHope && isWithin(workLimits.offer) ? shares.full : shares.behind;
 }
 
 /** A search within a bound raises that bound as long as the next one is expected to fit its work. */

@@ -5,6 +5,8 @@
  * generated from this file.
  */
 import { isCoverable } from '../../engine/system/unbounded-messages.ts';
+import type { Model } from '../../protocol/model.ts';
+import { hasTrait } from '../../protocol/property-scopes.ts';
 import { isLiveness, type Property } from '../../protocol/property.ts';
 import type { SearchName } from '../../searches/outcome.ts';
 import { isZoneProperty } from '../../searches/zones/scope.ts';
@@ -91,6 +93,20 @@ export const searchTable = {
     ],
   },
 
+  rounds: {
+    phase: 'prove',
+    name: 'rounds',
+    on: 'primary',
+    proves: 'within a bound',
+    decides: (property) => hasTrait(property, 'isAssertion'),
+    stores: 'rounds',
+    needs: [
+      ['the plain search is slow', 'the states are infinite', 'you set `roundsMax`'],
+      'untimed processes of your own send messages',
+    ],
+    unless: ['you set `statesMax`', 'ignored messages are errors'],
+    trial: { usually: 'trial' },
+  },
   zones: {
     phase: 'prove',
     name: 'zones',
@@ -141,12 +157,13 @@ export const searchTable = {
     on: 'primary',
     proves: 'all states',
     stores: 'sets of states',
+    leavesOut: (property, { budgets }) => budgets !== undefined && isLiveness(property),
     needs: ['the plain search is slow', 'there are several processes'],
     unless: [
       'data keeps growing',
       'messages pile up',
       'you set `statesMax`',
-      'liveness has budgets',
+      'only liveness within budgets is left',
     ],
     trial: { usually: 'trial' },
   },
@@ -158,10 +175,11 @@ export const searchTable = {
     // Inferring which messages are obsolete takes several rounds.
     stateCost: 2,
     dropsObsolete: true,
+    givesUpHindrances: true,
     needs: [
       ['the plain search is slow', 'the states are infinite'],
       'processes send messages',
-      'nothing notices obsolete messages',
+      'obsolete messages hold nothing up',
     ],
     unless: ['data keeps growing', 'ignored messages are errors'],
     until: ['no message is obsolete'],
@@ -291,8 +309,15 @@ export interface SearchRow<Phrase extends string = string> {
   readonly proves: 'all states' | 'within a bound' | 'nothing';
   /** Which properties the search can decide. By default, all. */
   readonly decides?: (property: Property) => boolean;
+  /** The properties that the search doesn't get, because it would then decide none. */
+  readonly leavesOut?: (property: Property, model: Model) => boolean;
+  /**
+   * Whether the search starts again without an open property that hinders it. Every search does so
+   * for a property that is decided.
+   */
+  readonly givesUpHindrances?: true;
   /** What one stored item stands for. By default, a single state. */
-  readonly stores?: 'sets of states' | 'any number of copies';
+  readonly stores?: 'sets of states' | 'any number of copies' | 'rounds';
   /**
    * The cost of a state, relative to the plain search. Only breadth-first searches of all states
    * have one, because only their progress can be compared depth by depth.

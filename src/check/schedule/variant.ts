@@ -221,6 +221,13 @@ export class Variant {
   get isDecided(): boolean {
     const hasChosenBound = this.outcomes.some(({ bound }) => bound?.isChosen);
     const lacksCopies = ofKind(this.scopes, 'undecided').some(({ within }) => within.copies);
-    return this.isOver && (this.isViolated || !(hasChosenBound || lacksCopies));
+    const isPartial = hasChosenBound || lacksCopies || this.hasChosenRounds;
+    return this.isOver && (this.isViolated || !isPartial);
+  }
+
+  /** Whether some search of this variant has only covered the rounds that it could afford. */
+  get hasChosenRounds(): boolean {
+    const isBounded = this.scopes.some(({ within }) => within.rounds !== undefined);
+    return isBounded && this.options.roundsMax === undefined;
   }
 }

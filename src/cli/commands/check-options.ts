@@ -67,6 +67,9 @@ export const checkDeclaration = {
         copiesMax: countOption(
           'if messages pile up, check liveness, deadlocks and traps with at most n copies of each message in flight',
         ),
+        roundsMax: countOption(
+          'if roles count terms, ballots or epochs, check safety while none of them exceeds n',
+        ),
         sampledAfterMs: countOption(
           'if the code reads the clock, accept that waits of over n milliseconds are only sampled',
           0,

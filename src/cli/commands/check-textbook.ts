@@ -89,6 +89,7 @@ const searchOptions = [
   'depthMax',
   'eventsMax',
   'copiesMax',
+  'roundsMax',
   'sampledAfterMs',
   'timeMax',
   'budget',

@@ -209,6 +209,7 @@ function limitsOf(given: CheckInput): AsyncCheckOptions {
     budgets: given.options.budget,
     eventsMax: given.options.eventsMax,
     copiesMax: given.options.copiesMax,
+    roundsMax: given.options.roundsMax,
     sampledAfterMs: given.options.sampledAfterMs,
     ...memoryOptions(given),
     keepGoing: given.options.keepGoing,

@@ -58,6 +58,7 @@ const sharedOptions = [
   'depthMax',
   'eventsMax',
   'copiesMax',
+  'roundsMax',
   'sampledAfterMs',
   'memoryMax',
   'timeMax',

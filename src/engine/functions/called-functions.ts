@@ -3,6 +3,8 @@
  * browser there are none.
  */
 import { memoize } from '../../base/maps.ts';
+import { isPlain } from '../../protocol/values/object-kinds.ts';
+import { mayDefineWriter, mayWriteOutside } from './side-effects.ts';
 import { isProxy, variablesAround } from './function-internals.ts';
 import { keyOf, parseFunction, type SyntaxNode } from './function-source.ts';
 
@@ -58,6 +60,35 @@ export function helpersOf(functions: readonly object[]): readonly object[] {
   const all = new Set([...first, ...first.flatMap(helpersNamedBy)]);
   return [...all.difference(new Set(functions))];
 }
+
+/**
+ * Proves that a function and all helpers that it can reach only write to their own variables. The
+ * tests that it passes to `every` can then only affect each other by their results.
+ *
+ * @returns False unless this is certain.
+ */
+export function neverWrites(value: unknown, seen = new Set<unknown>()): boolean {
+  if (Object(value) !== value || seen.has(value)) return true;
+  seen.add(value);
+  if (isProxy(value)) return false;
+  if (typeof value !== 'function') {
+    const fields = Object.values(Object.getOwnPropertyDescriptors(value));
+    return (
+      isPlain(value as object) && fields.every((one) => neverWrites(one.get ?? one.value, seen))
+    );
+  }
+  if (mayWriteOutside(value) || mayDefineWriter(value)) return false;
+  const parsed = parseFunction(value)!;
+  const outer = outerValuesOf(value);
+  const unknownCount = parsed.variables.filter(
+    (one) => parsed.isFree(one) && !harmlessGlobals.includes(one.name),
+  ).length;
+  // A method of an array, such as `includes`, is native code. Its owner stands for it.
+  const reached = outer.map((one) => (Array.isArray(one.owner) ? one.owner : one.value));
+  return outer.length === unknownCount && reached.every((one) => neverWrites(one, seen));
+}
+
+const harmlessGlobals = 'Array Boolean Infinity Math NaN Number Object String undefined'.split(' ');
 
 function helpersNamedBy(code: object): readonly object[] {
   return outerValuesOf(code).flatMap(({ value }) => (typeof value === 'function' ? value : []));

@@ -1,5 +1,5 @@
 import * as xstate from 'xstate';
-import type { AnyStateMachine } from 'xstate';
+import type { AnyStateMachine, EventObject } from 'xstate';
 import { FaultlineError } from '../../base/errors.ts';
 import { checkRestrictions, noticesAllWrites, readyToExplore } from './chart.ts';
 import {
@@ -71,6 +71,11 @@ export interface Stepper {
    * be due to the copies.
    */
   onCopies(from: LocalState, trigger: Trigger, copies: WritableCopies): LocalStep | undefined;
+  /**
+   * A step in which the chart gets this very event, and nothing else reads it, so that its getters
+   * show which fields the step depends on. Undefined after an error, which may be due to the getters.
+   */
+  watched(from: LocalState, event: EventObject): LocalStep | undefined;
   /**
    * The plain functions that steps so far would have run as actions, such as `track`. They are not
    * called: the checker assumes that they do nothing to the protocol. Each process that runs the
@@ -158,6 +163,8 @@ export function stepperOf(
       settle: (from, trigger, step) => steps.settle(from, trigger, step),
       onCopies: (from, trigger, copies) =>
         atTime(trigger.now, () => steps.onCopies(stepInput(from, trigger), copies)),
+      watched: (from, event) =>
+        steps.watched(stepInput(from, { kind: 'event', event, isLive: true })),
       as: stepperAs,
       assumed: assumedIn(machine),
       unfailing: neverFailing(machine),
@@ -291,6 +298,16 @@ class StepComputer {
       selected && this.#prepared.assignSteps.contextAfter(this.#runner, given.from!, selected);
     const again = context ? [context] : objectsAfter(this.#computed(given));
     return this.#settled(given, step, again);
+  }
+
+  watched(given: StepInput): LocalStep | undefined {
+    // Actors keep the events that they have got, and compare them later.
+    if (given.from!.actors !== undefined) return undefined;
+    try {
+      return idleStep(given) ?? this.#computed(given);
+    } catch {
+      return undefined;
+    }
   }
 
   onCopies(given: StepInput, copies: WritableCopies): LocalStep | undefined {

@@ -409,7 +409,16 @@ interface Stage {
   readonly end: number;
 }
 
-function stagesOf(step: LocalStep, before: Context, process: ProcessDeclaration): readonly Stage[] {
+/**
+ * The stages of a step, in each of which a crash would leave other durable data.
+ *
+ * @param before - The context before the step.
+ */
+export function stagesOf(
+  step: LocalStep,
+  before: Context,
+  process: ProcessDeclaration,
+): readonly Stage[] {
   const { emissions, next } = step;
   const { durable } = process;
   const textOf = (context: Context) =>

@@ -47,10 +47,10 @@ import {
   hasSessions,
   orphansAfter,
   orphansAfterCrash,
-  sessionsIn,
   sortedSessions,
   type Sessions,
 } from './sessions.ts';
+import { sessionsIn } from './session-lives.ts';
 import { isIgnored, StepTable } from './step-table.ts';
 import { StimulusTable, type Stimulus } from './stimulus-table.ts';
 import type { Action } from './action.ts';
@@ -330,7 +330,7 @@ export class ProcessTable {
   }
 
   /** Computes steps from any state of the chart, without keeping them. */
-  get stepper(): Pick<Stepper, 'once' | 'isIdle'> {
+  get stepper(): Pick<Stepper, 'once' | 'isIdle' | 'watched'> {
     return this.#stepper;
   }
 
@@ -424,9 +424,15 @@ export class ProcessTable {
   #withOrphans(from: ProcessCondition, local: number, step: LocalStep, trigger?: Trigger) {
     const isEarlier = trigger !== undefined && this.#isFromEarlierLife(trigger);
     if (from.silence.orphans.length === 0 && !isEarlier) return from;
-    const message = trigger?.kind === 'event' ? trigger.event : undefined;
-    const before = this.#sessionsOf(this.local(local));
-    const orphans = orphansAfter(this.declaration, before, step, message);
+    const before = this.local(local);
+    const now = this.nowIn(before);
+    const take = (other: Trigger) =>
+      this.#stepper.once(other.kind === 'start' ? undefined : before.state, {
+        ...other,
+        ...(now !== undefined && { now }),
+      });
+    const handled = trigger?.kind === 'event' ? { message: trigger.event, take } : undefined;
+    const orphans = orphansAfter(this.declaration, this.#sessionsOf(before), step, handled);
     return { ...from, silence: { ...from.silence, orphans } };
   }
 
@@ -453,9 +459,9 @@ export class ProcessTable {
   #restarted(local: number, { step, readsClock }: Start): NumberedStep {
     const watching = this.#watching(this.locals.conditionOf(local), readsClock);
     const from = this.#withOrphans(watching, local, step);
-    if (from.clock.remaining.length === 0) return this.#outcome(step, from, []);
-    const { timers } = this.local(local).state;
-    return this.#outcome(step, from, timers, withStoredTimers(step, idsOf(timers)));
+    const timers = from.clock.remaining.length === 0 ? [] : this.local(local).state.timers;
+    const changes = timers.length === 0 ? step : withStoredTimers(step, idsOf(timers));
+    return this.#outcome(step, from, timers, { ...changes, isRestart: true });
   }
 
   /** The number of a local state, which is added if it is new. */

@@ -31,6 +31,8 @@ export interface Seen extends Showing {
   readonly count?: ((counting: Counting) => number | undefined) | undefined;
   /** Runs the tests that `view.count`, `every`, `some` and `filter` apply to processes. */
   readonly tally?: Tally | undefined;
+  /** Whether the caller has proved that all these tests are pure. */
+  readonly hasPureTests?: boolean;
   /**
    * Supplies the view of a process, for example from a cache. By default, a new view is created.
    */

@@ -133,7 +133,7 @@ function countOf(
       seen.readsOnce = readsOnce;
     }
   };
-  if (seen.tally !== undefined && isProvedPure(test)) {
+  if (seen.tally !== undefined && (seen.hasPureTests === true || isProvedPure(test))) {
     return seen.tally.count(test, slots.length, (index) => passes(slots[index]!));
   }
   const answer = seen.count?.({ side: seen.side, slots, test, passes });
@@ -162,7 +162,7 @@ function tallying(seen: Seen, processes: ProcessView[]): ProcessView[] {
           seen.readsOnce = readsOnce;
         }
       };
-      const passes = isProvedPure(test) ? tallied : test;
+      const passes = seen.hasPureTests === true || isProvedPure(test) ? tallied : test;
       if (name !== 'filter') return Array.prototype[name].call(this, passes, owner);
       return tallying(seen, Array.prototype.filter.call(this, passes, owner) as ProcessView[]);
     },

@@ -51,6 +51,8 @@ const roundGrowth = 2;
  * what it has learned, until the inference is right.
  */
 export class ObsoleteReduction {
+  /** The property that keeps the searches from dropping messages, if a property is the reason. */
+  noticedBy: string | undefined;
   readonly #model: Model;
   readonly #isDeclared: boolean;
   readonly #inference: Inference | undefined;
@@ -68,6 +70,8 @@ export class ObsoleteReduction {
     this.#inference = inference;
     this.#isDeclared = model.processes.some(({ obsolete }) => obsolete !== undefined);
     this.#keptBecause = keptBecause ?? needsAllMessages(model);
+    if ((keptBecause ?? whyModelNotices(model)) === undefined)
+      this.noticedBy = noticingProperty(model)?.name;
   }
 
   /** Whether a new search drops obsolete messages. */
@@ -121,7 +125,8 @@ export class ObsoleteReduction {
     const { mutation } = this.#model;
     if (this.isInferred) {
       const read = droppedAndRead(system);
-      if (read === undefined) return countsFaults(system) ?? this.#brokenCondition(findings);
+      if (read === undefined) return this.#countsFaults(system) ?? this.#brokenCondition(findings);
+      this.noticedBy = read.reader;
       return `${readerText(read.reader).replace('The', 'the')} reads all messages in flight`;
     }
     if (obsolete.wrong !== undefined) {
@@ -129,7 +134,7 @@ export class ObsoleteReduction {
       if (mutation !== undefined) return `they have an effect in the mutation "${mutation}"`;
       return wrongDeclaration(system, obsolete.wrong);
     }
-    return readsDropped(system) ?? countsFaults(system) ?? this.#brokenCondition(findings);
+    return readsDropped(system) ?? this.#countsFaults(system) ?? this.#brokenCondition(findings);
   }
 
   /**
@@ -154,11 +159,24 @@ export class ObsoleteReduction {
     return isDue;
   }
 
+  /**
+   * A reason to keep all messages if a property or a constraint reads the fault counts, which would
+   * show that an obsolete message was lost or duplicated.
+   */
+  #countsFaults({ stateSlots: { model, queries, environmentSlot } }: System): string | undefined {
+    if (!countsMessageFaults(model)) return undefined;
+    const reader = queries.find(({ asked }) => asked.has(`${environmentSlot} faults`));
+    if (reader === undefined) return undefined;
+    this.noticedBy = reader.name;
+    return `their faults count in "view.faults", which "${reader.name}" reads`;
+  }
+
   #brokenCondition(findings: readonly Finding[]): string | undefined {
     const { length } = safetyOf(this.#model);
     const found = findings.find(({ check }) => check >= length);
     if (found === undefined) return undefined;
     const [name] = this.conditions[found.check - length]!;
+    this.noticedBy = name;
     return `the step invariant "${name}" rejects a step that only concerns such a message`;
   }
 
@@ -189,7 +207,12 @@ function countsMessageFaults(model: Model): boolean {
  * doesn't.
  */
 export function needsAllMessages(model: Model): string | undefined {
-  const { network, time, faults, properties } = model;
+  return whyModelNotices(model) ?? noticingProperty(model)?.because;
+}
+
+/** Why such a message matters in a model, whatever its properties are. Undefined if it doesn't. */
+export function whyModelNotices(model: Model): string | undefined {
+  const { network, time, faults } = model;
   if (network.order === 'fifo') return 'in a "fifo" network they hold up the messages behind them';
   if (hasConnections(model)) return 'on a connection they hold up the messages behind them';
   if (time.delayMax !== undefined) return 'with "delayMax" time waits for them';
@@ -203,13 +226,18 @@ export function needsAllMessages(model: Model): string | undefined {
   if (faults.total !== undefined && canRescue && countsMessageFaults(model)) {
     return 'their faults count toward the total of all faults';
   }
-  const [goal] =
-    Object.entries(properties).find(([, property]) => hasTrait(property, 'needsGoalSearch')) ?? [];
-  if (goal !== undefined && countsMessageFaults(model)) {
-    return `their faults use up a budget that the goal of "${goal}" may need`;
+  return undefined;
+}
+
+/** The first property whose kind lets it notice such a message. */
+function noticingProperty(model: Model) {
+  for (const [name, property] of Object.entries(model.properties)) {
+    if (hasTrait(property, 'needsGoalSearch') && countsMessageFaults(model))
+      return { name, because: `their faults use up a budget that the goal of "${name}" may need` };
+    if (countsSteps(property))
+      return { name, because: `the property "${name}" counts steps with "next"` };
   }
-  const [name] = Object.entries(properties).find(([, property]) => countsSteps(property)) ?? [];
-  return name && `the property "${name}" counts steps with "next"`;
+  return undefined;
 }
 
 /** Whether a property has the operator `next`. */
@@ -269,16 +297,4 @@ function readsDropped(system: System): FaultlineError | undefined {
 
 function readerText(name: string): string {
   return name === 'constraint' ? 'The constraint' : `The property "${name}"`;
-}
-
-/**
- * A reason to keep all messages if a property or a constraint reads the fault counts, which would
- * show that an obsolete message was lost or duplicated.
- */
-function countsFaults({
-  stateSlots: { model, queries, environmentSlot },
-}: System): string | undefined {
-  if (!countsMessageFaults(model)) return undefined;
-  const reader = queries.find(({ asked }) => asked.has(`${environmentSlot} faults`));
-  return reader && `their faults count in "view.faults", which "${reader.name}" reads`;
 }

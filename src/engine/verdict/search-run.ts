@@ -493,8 +493,10 @@ export class SearchRun {
         continue;
       const trace = this.#foundAbout(name, property);
       if (trace === undefined) continue;
-      if (traces.about(name, property, trace) === undefined)
+      if (traces.about(name, property, trace) === undefined) {
+        this.#obsolete!.noticedBy = name;
         return `the property "${name}" depends on them`;
+      }
       confirmed.add(name);
     }
     return undefined;

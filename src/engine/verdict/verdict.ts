@@ -7,7 +7,7 @@ import type { Ending, Progress } from '../explore/breadth-first.ts';
 import type { CostOrder } from '../explore/cheapest-first.ts';
 import type { Workers } from '../explore/workers.ts';
 import type { StoreShape } from '../explore/state-store.ts';
-import { declaredOf, type Model } from '../../protocol/model.ts';
+import { declaredOf, appliesTo, type Model } from '../../protocol/model.ts';
 import type { Property, PropertyKind } from '../../protocol/property.ts';
 import type { Action } from '../system/action.ts';
 import type { Wait } from '../system/time/clock-reads.ts';
@@ -56,6 +56,8 @@ export interface Scope {
   readonly depth?: number;
   /** The most copies of each message in flight. */
   readonly copies?: number;
+  /** The highest term, ballot or epoch that a process reaches. */
+  readonly rounds?: number;
   /** The most faults in a run, if the model allows more. */
   readonly faults?: number;
   /** Present if the protocol's `constraint` has cut off some runs. */
@@ -238,7 +240,7 @@ export function expectedOf(model: Model, name: string): PropertyResult['expected
 
 /**
  * Whether the search can stop at a violation of this property. A mutation needs the violation that
- * it names. Otherwise any unexpected violation is enough.
+ * it names, if that property applies to the model. Otherwise any unexpected violation is enough.
  *
  * @internal
  */
@@ -246,7 +248,8 @@ export function endsSearch(model: Model, name: string): boolean {
   const { protocol, mutation } = model;
   const property = protocol.properties[name];
   if (property !== undefined && showsWitness(property.kind)) return false;
-  if (mutation !== undefined) return protocol.mutations[mutation]?.violates === name;
+  const aimed = protocol.mutations[mutation ?? '']?.violates;
+  if (aimed !== undefined && appliesTo(model, aimed)) return aimed === name;
   return expectedOf(model, name) === 'holds';
 }
 
@@ -381,6 +384,23 @@ export interface SearchResult {
    * zones, and `depth` is 0.
    */
   readonly zones?: ZonesResult | undefined;
+  /**
+   * Present if the search by rounds has decided a property. If no other search has finished,
+   * `distinctStates` counts its nodes, and `depth` is 0.
+   */
+  readonly rounds?: RoundsResult | undefined;
+}
+
+/** What the search by rounds has covered. A round is a term, a ballot or an epoch. */
+export interface RoundsResult {
+  /** For each role with rounds, the field of its context that counts them. */
+  readonly fields: Readonly<Record<string, string>>;
+  /** The highest round that the search has completed. */
+  readonly max: number;
+  /** The properties that have no counterexample in these rounds. */
+  readonly proved: readonly string[];
+  /** Whether processes can crash. These properties then survive any number of crashes. */
+  readonly hasAnyCrashes: boolean;
 }
 
 /**
@@ -567,6 +587,8 @@ export interface CheckProgress extends Progress {
   readonly search?: string | undefined;
   /** The bound on runs that this search is working on, if it has one. */
   readonly bound?: number | undefined;
+  /** The term, ballot or epoch that the search by rounds is working on. */
+  readonly round?: number | undefined;
   /** The budget for stimuli and timers that the check is trying, if it has chosen one. */
   readonly budget?: number | undefined;
   /** A description of how the running search treats time. @internal */

@@ -177,6 +177,7 @@ export interface CheckJson
       | 'symbolic'
       | 'covering'
       | 'zones'
+      | 'rounds'
       | 'aging'
       | 'bound'
       | 'climbed'
@@ -222,6 +223,7 @@ export function formatCheck(result: ExplainedCheck, about: AboutCheck): CheckJso
     ...(result.symbolic !== undefined && { symbolic: result.symbolic }),
     ...(result.covering !== undefined && { covering: result.covering }),
     ...(result.zones !== undefined && { zones: result.zones }),
+    ...(result.rounds !== undefined && { rounds: result.rounds }),
     ...(result.aging !== undefined && { aging: result.aging }),
     ...(result.bound !== undefined && { bound: result.bound }),
     ...(result.isTimeUp && { isTimeUp: true }),

@@ -8,6 +8,7 @@ import type { Explained, ExplainedCheck } from '../../check/explain.ts';
 import type { Livelock, PropertyResult } from '../../engine/verdict/verdict.ts';
 import { conditionText, doubtLines, doubtsOf, withVacuityText, wordDoubts } from './doubts.ts';
 import { countsZones, provedText, zoneTexts } from './zones-text.ts';
+import { countsNodes, roundFieldsText, roundsParts } from './rounds-text.ts';
 import { commonScope, noProofText, scopeText } from './scope-text.ts';
 import { copiesText, coveredText, coveringEndingText } from './covering-text.ts';
 import {
@@ -230,8 +231,9 @@ function figuresOf(result: ExplainedCheck, seconds: number): readonly string[] {
     const nodes = `${states} in decision diagrams with ${counted(symbolic.nodes, 'node')}`;
     return [nodes, `${durationText(seconds)}, ${memoryText(bytes)}`];
   }
-  if (countsZones(result))
-    return [counted(distinctStates, 'zone'), `${durationText(seconds)}, ${memoryText(bytes)}`];
+  const noun = (countsNodes(result) && 'node') || (countsZones(result) && 'zone');
+  if (noun !== false)
+    return [counted(distinctStates, noun), `${durationText(seconds)}, ${memoryText(bytes)}`];
   const rate = seconds > 0 ? `, ${grouped(distinctStates / seconds)} states/s` : '';
   const counts = `${counted(distinctStates, 'distinct state')}, ${grouped(generatedStates)} generated, depth ${result.depth}`;
   const share =
@@ -260,6 +262,7 @@ function countLines(result: ExplainedCheck, { columns, palette, seconds }: Check
     ...(order === undefined ? [] : wrap(order, columns).map(palette.dim)),
     ...(obsolete === undefined ? [] : wrap(obsolete, columns).map(palette.dim)),
     ...(aging === undefined ? [] : wrap(aging, columns).map(palette.dim)),
+    ...[roundFieldsText(result) ?? []].flat().flatMap((sentence) => wrap(sentence, columns)),
     ...zoneTexts(result).flatMap((sentence) => wrap(sentence, columns)),
     ...turnLines(result, { columns, palette }),
     ...(unsuited === undefined ? [] : wrap(unsuited, columns).map(palette.dim)),
@@ -369,6 +372,8 @@ export function completenessText(result: ExplainedCheck): CoverageText {
 export function extentText(result: ExplainedCheck): string | undefined {
   const { verdict, properties, skipsMoments, constrainedStates } = result;
   if (verdict === 'holds in bounds') return commonScope(result) && ` ${scopeText(result)}`;
+  const inRounds = verdict === 'holds' && countsNodes(result) ? roundsParts(result) : [];
+  if (inRounds.length > 0) return ` in all runs${inRounds.map((part) => `, ${part}`).join('')}`;
   const hasLeftOut = hasLongerRuns(result) || constrainedStates > 0 || skipsMoments;
   const hasOnlyGoals = properties.length > 0 && properties.every(({ trace }) => trace);
   return provedText(result) ?? (hasLeftOut && hasOnlyGoals ? ': every goal is reached' : undefined);
@@ -552,6 +557,7 @@ function completeText(result: ExplainedCheck): string {
         ]
       : []),
   ];
+  if (countsNodes(result)) return 'The search by rounds has finished.';
   if (covering !== undefined) return coveringEndingText(result, bounds);
   if (isBoundOnCopies) bounds.push('within the bound on copies');
   if (!hasHorizon && result.skipsMoments) bounds.unshift('at whole ticks');

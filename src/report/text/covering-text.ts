@@ -1,6 +1,7 @@
 import type { PropertyResult, SearchResult } from '../../engine/verdict/verdict.ts';
 import { counted } from '../text-layout.ts';
 import { boundText, budgetsText, type Bounded } from './growth-text.ts';
+import { roundsParts } from './rounds-text.ts';
 import { commonScope, scopeText } from './scope-text.ts';
 
 /**
@@ -9,7 +10,7 @@ import { commonScope, scopeText } from './scope-text.ts';
  *
  * A covering search skips a state if another differs from it only by further messages in flight.
  */
-interface Covered extends Pick<SearchResult, 'covering' | 'distinctStates'> {
+interface Covered extends Pick<SearchResult, 'covering' | 'rounds' | 'distinctStates'> {
   readonly model: Pick<SearchResult['model'], 'network'>;
   readonly properties: readonly Pick<PropertyResult, 'name' | 'copiesMax' | 'scope' | 'verdict'>[];
 }
@@ -65,10 +66,12 @@ export function coveringEndingText(
 export function repeatsText(result: Omit<Covered, 'distinctStates'> & Bounded): string | undefined {
   const bounded = result.properties.filter(({ copiesMax }) => copiesMax !== undefined);
   const covered = coveredText(result);
-  const { grid, budgets } = commonScope(result) ?? {};
+  const { grid, budgets, rounds } = commonScope(result) ?? {};
+  const inRounds = roundsParts(result, rounds).join(', ');
   const sentences = [
     ...(grid === undefined ? [] : [`Time was checked ${scopeText(result, { grid })}.`]),
     ...(budgets === undefined ? [] : [`The runs ${budgetsText(budgets)} were checked.`]),
+    ...(inRounds === '' ? [] : [`Safety was checked ${inRounds}.`]),
     ...(covered === '' ? [] : [`Safety was checked${covered}.`]),
     ...(bounded.length === 0
       ? []

@@ -11,6 +11,7 @@ import {
   runsText,
   type Bounded,
 } from './growth-text.ts';
+import { countsNodes, roundsParts } from './rounds-text.ts';
 
 /**
  * The fields that the texts about a verdict's scope need. Both a result and its JSON form have
@@ -18,6 +19,7 @@ import {
  */
 interface Scoped extends Pick<Bounded, 'bound'> {
   readonly zones?: ExplainedCheck['zones'];
+  readonly rounds?: ExplainedCheck['rounds'];
   readonly model?: Partial<Pick<ExplainedCheck['model'], 'time' | 'network'>>;
   readonly properties: readonly Pick<PropertyResult, 'scope' | 'verdict'>[];
 }
@@ -50,6 +52,7 @@ export function scopeText(result: Scoped, scope = commonScope(result) ?? {}): st
       !(isBound && bound.counts === 'steps') &&
       `in every run with up to ${counted(depth, 'step')}`,
     constraint && 'within the constraint',
+    ...roundsParts(result, scope.rounds),
     copies !== undefined &&
       `with at most ${counted(copies, 'copy', 'copies')} of each message in flight`,
     grid?.sampledAfterMs !== undefined &&
@@ -108,15 +111,18 @@ function ofBudgets(result: ExplainedCheck, scope: Scope): Advice | undefined {
 }
 
 function ofOwnBound(result: ExplainedCheck, scope: Scope): Advice | undefined {
-  const { events, depth, constraint, grid, copies } = scope;
+  const { events, depth, constraint, grid, copies, rounds } = scope;
   const { model, constrainedStates } = result;
+  if (rounds !== undefined) return ['there are later rounds', 'raise --rounds-max or roundsMax'];
   if (events !== undefined) return ['there are longer runs', 'raise --events-max or eventsMax'];
   if (depth !== undefined) return ['there are longer runs', 'raise --depth-max or depthMax'];
   if (grid?.untilMs !== undefined)
     return ['time ends at the horizon', 'raise time.horizon or --horizon, or leave it out'];
   if (constraint !== undefined) {
     const steps =
-      model.time.horizon === undefined ? counted(constrainedStates, 'step') : 'some runs';
+      model.time.horizon === undefined && !countsNodes(result)
+        ? counted(constrainedStates, 'step')
+        : 'some runs';
     const bounds = model.protocol.limitsFor?.(model.parameters)?.bounds;
     return bounds === undefined
       ? [`the constraint cut off ${steps}`, 'widen the constraint']

@@ -18,6 +18,7 @@ const searchWords: Readonly<Record<SearchName, string>> = {
   'long run': 'a long run',
   walks: 'random walks',
   zones: 'zones',
+  rounds: 'the search by rounds',
 };
 
 /** The fields that say which search decided what. Both a result and its JSON form have them. */

@@ -130,7 +130,9 @@ export class ExplicitSearch implements SlicedSearch {
 
   status(): SearchStatus {
     const { store, ending } = this.#seen.search;
-    return { states: store.count, hasVerdicts: ending !== undefined };
+    const { isInferred, noticedBy } = this.run.reduction;
+    const hinderedBy = isInferred ? noticedBy : undefined;
+    return { states: store.count, hasVerdicts: ending !== undefined, hinderedBy };
   }
 
   facts(): readonly ModelFact[] {

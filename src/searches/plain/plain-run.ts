@@ -54,6 +54,8 @@ export interface PlainRunOptions
  * reductions.
  */
 export class PlainRun extends SearchRun implements StoredRun {
+  /** Decides whether the search drops obsolete messages. @hidden */
+  readonly reduction: ObsoleteReduction;
   readonly #aids: SearchAids;
   #isEndless = false;
   /**
@@ -90,6 +92,7 @@ export class PlainRun extends SearchRun implements StoredRun {
     );
     super(model, { ...options, ...limits }, { ...featuresFor(options), obsolete });
     this.#aids = options.aids;
+    this.reduction = obsolete;
   }
 
   /**

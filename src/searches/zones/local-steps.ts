@@ -1,3 +1,4 @@
+import { standInName } from '../../engine/system/session-lives.ts';
 import { publicStart, publicStep } from '../../engine/reference/public-step.ts';
 import type {
   ReferenceModel,
@@ -198,7 +199,7 @@ export class SymbolicSteps implements SymbolRules {
 
   #requireValid(event: Envelope): void {
     const { model, instrumenter } = this;
-    if (!Object.hasOwn(event, 'to')) return;
+    if (!Object.hasOwn(event, 'to') || event.to === standInName) return;
     if (!model.processes.some(({ id }) => id === event.to)) {
       if (symbolsIn(event.to).length > 0)
         this.terms.refuse('leads to the name of a process with', event.to);

@@ -23,9 +23,9 @@ import {
   laterSessionsOf,
   needsMarks,
   orphansAfter,
-  sessionsIn,
   type Sessions,
 } from '../../engine/system/sessions.ts';
+import { sessionsIn } from '../../engine/system/session-lives.ts';
 import type { TimerChanges } from '../../engine/system/time/clock.ts';
 import { heartbeatsOf, withRenewal } from '../../engine/system/time/heartbeats.ts';
 import { markOf } from '../../protocol/late-requests.ts';
@@ -126,7 +126,9 @@ export class ChartInstance implements Instance {
         : step && withRenewal(this.#setup.model, declaration, step, request);
     const timers = changes === undefined ? this.#timers : this.#timersAfter(changes, clockMs);
     const sessions =
-      step === undefined ? timers : this.#withIncarnations(timers, step, input, before);
+      step === undefined
+        ? timers
+        : this.#withIncarnations(timers, step, input, { state: before, ...clock });
     this.#timers = sessions.map((timer) => this.#withHeartbeats(timer, clockMs));
     const stimuli = stimuliIn(declaration, state.snapshot) as readonly EventData[];
     return {
@@ -227,9 +229,9 @@ export class ChartInstance implements Instance {
     timers: readonly ChartTimer[],
     step: LocalStep,
     input: InstanceInput,
-    state: LocalState | undefined,
+    { state, ...clock }: { readonly state: LocalState | undefined; readonly now?: number },
   ) {
-    const { declaration, watch } = this.#setup;
+    const { declaration, stepper, watch } = this.#setup;
     if (!hasSessions(declaration)) return timers;
     const earlier = input.kind === 'start' ? (this.#setup.timers ?? []) : this.#timers;
     const before = this.#sessionsOf(earlier as readonly ChartTimer[], state);
@@ -241,7 +243,9 @@ export class ChartInstance implements Instance {
             ...(input.isFromEarlierLife === true && markOf(input.from)),
           }
         : undefined;
-    const orphans = orphansAfter(declaration, before, step, message);
+    const take = (other: Trigger) =>
+      stepper.once(other.kind === 'start' ? undefined : state, { ...other, ...clock });
+    const orphans = orphansAfter(declaration, before, step, message && { message, take });
     const sessions = sessionsIn(declaration, step.next);
     return timers.map(({ incarnations: _incarnations, ...timer }): ChartTimer => {
       const incarnations = sessions

@@ -277,7 +277,8 @@ export class LiveNetwork {
 
   #insertRemainder(lost: LiveMessage): void {
     const queue = this.inFlight.filter(({ channel }) => channel === lost.channel);
-    const remainder = remainderOf(this.#model, addressedEventOf(lost), queue.map(eventOf));
+    const ahead = queue.slice(0, queue.indexOf(lost)).map(eventOf);
+    const remainder = remainderOf(this.#model, addressedEventOf(lost), ahead);
     if (remainder === undefined) return;
     const { to: _to, ...body } = remainder;
     const packet = { kind: 'message', type: body.type, body } as const;

@@ -4,12 +4,13 @@
  */
 import type { KeyPath } from '../../engine/audit/recorder.ts';
 import { monitorRules } from '../../protocol/observer.ts';
+import { pairRules } from '../../protocol/pairwise.ts';
 import { abstractTrace, type AbstractTrace } from '../../engine/refinement.ts';
 import { isCostlyToRetrace } from '../../engine/verdict/retrace-cost.ts';
 import type { Trace } from '../../engine/verdict/trace.ts';
 import { hasTrait } from '../../protocol/property-scopes.ts';
 import { callHistory, type CallInterval } from './call-history.ts';
-import { observationsIn, type StepObservation } from './observations.ts';
+import { observationsIn, withConflict, type StepObservation } from './observations.ts';
 import { dataReadAtEnd, monitorsRead, pathsRead, type DataRead } from './property-reads.ts';
 import { endOf, stepsOf, type StateLooks } from './step.ts';
 import { firstMistake, type Mistake } from './mistake.ts';
@@ -112,8 +113,10 @@ function explainReads(trace: Trace, name: string): TraceExplanation {
   );
   const names = monitorsRead(paths);
   const monitors = model.monitors.filter(({ id }) => id === name || names.has(id));
-  // The context of a `linearizable` monitor is Faultline's own bookkeeping, so it isn't shown.
+  // The context of a `linearizable` or `pairwise` monitor is Faultline's own bookkeeping, so it isn't
+  // shown.
   const memories = monitors
+    .filter(({ chart }) => !pairRules.has(chart.config))
     .filter(({ chart }) => monitorRules.get(chart.config)?.kind !== 'history')
     .flatMap(({ id }) => {
       const { context } = end.state.monitors!.find((monitor) => monitor.id === id)!;
@@ -128,11 +131,16 @@ function explainReads(trace: Trace, name: string): TraceExplanation {
   const isAsked = ({ of }: DataRead) =>
     asked.some((read) => read.kind === 'context' && read.of === of);
   const types = monitors.flatMap(({ chart }) => chart.events as readonly string[]);
+  const chart = model.monitors.find(({ id }) => id === name)?.chart;
+  const rule = chart && pairRules.get(chart.config);
+  const listObservations = () => {
+    const all = [...observationsIn(trace, types)];
+    return rule === undefined ? all : withConflict(all, rule);
+  };
   return {
     reads: [...asked, ...memories.filter((read) => !isAsked(read))],
     paths,
-    observations:
-      isRetraced && types.length > 0 ? listedOrNone(() => observationsIn(trace, types)) : [],
+    observations: isRetraced && types.length > 0 ? listedOrNone(listObservations) : [],
   };
 }
 

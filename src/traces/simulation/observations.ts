@@ -1,4 +1,5 @@
 import { recorderChart } from '../../protocol/observer.ts';
+import { areInConflict, type PairRule } from '../../protocol/pairwise.ts';
 import { isSameData } from '../../protocol/plain-data.ts';
 import { strictPolicy } from '../../protocol/policy.ts';
 import { Reference } from '../../engine/reference/reference.ts';
@@ -12,6 +13,26 @@ export interface StepObservation {
   /** The number of the step. It is 0 for the initial state. */
   readonly step: number;
   readonly event: EventData;
+  /** If the observation violates a property of pairs, the step of the one that it conflicts with. */
+  readonly conflictsWith?: number;
+}
+
+/** Marks the first two observations that violate a property of pairs. */
+export function withConflict(
+  observations: readonly StepObservation[],
+  rule: PairRule,
+): readonly StepObservation[] {
+  for (const [at, later] of observations.entries()) {
+    const first = observations
+      .slice(0, at)
+      .findIndex(({ event }) => areInConflict(rule, event, later.event));
+    if (first < 0) continue;
+    const earlier = observations[first]!;
+    return observations
+      .with(first, { ...earlier, conflictsWith: later.step })
+      .with(at, { ...later, conflictsWith: earlier.step });
+  }
+  return observations;
 }
 
 /**
