@@ -1,6 +1,7 @@
 import * as xstate from 'xstate';
 import type { AnyStateMachine } from 'xstate';
 import { knownKind } from '../../../engine/statechart/actor-logic.ts';
+import { standInName } from '../../../engine/system/session-lives.ts';
 import { ownCodeFields, routeType } from '../../../engine/xstate.ts';
 import type { Model } from '../../../protocol/model.ts';
 import type { ProcessDeclaration } from '../../../protocol/process-declarations.ts';
@@ -255,7 +256,8 @@ class ChartCopier {
   processes(given: unknown, { processes }: Model): unknown {
     return this.#computed(given, (listed) => {
       const ids = this.name([...(listed as Iterable<string>)]) as readonly string[];
-      if (ids.every((id) => processes.some((one) => one.id === id))) return ids;
+      const exists = (id: string) => id === standInName || processes.some((one) => one.id === id);
+      if (ids.every(exists)) return ids;
       throw new Error('A timer awaits an unknown process.');
     });
   }
