@@ -127,6 +127,7 @@ export const raft = defineProtocol({
     ...leases.sizes,
     ...timing.sizes,
   },
+  legacySizes: { full: { candidates: 3, terms: 3, entries: 2, prunes: true } },
   sizeDescriptions: {
     tiny: 'one election',
     deposing: 'a second election deposes the leader',

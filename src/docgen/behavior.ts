@@ -58,7 +58,16 @@ state.states = { '*': state };
 const notes = fields('harm', 'source');
 const parameter = fields('says', 'group', 'onlyFor');
 const protocol = {
-  ...fields('title', 'about', 'source', 'sizeDescriptions', 'promises', 'survivors', 'logs'),
+  ...fields(
+    'title',
+    'about',
+    'source',
+    'sizeDescriptions',
+    'legacySizes',
+    'promises',
+    'survivors',
+    'logs',
+  ),
   ...fields('aliases', 'scene', 'looks', 'resource', 'sentences', 'situations', 'freePlay'),
   ...fields('limits', 'outage', 'textbookRuns'),
   mutations: { '*': { ...fields('says', 'group'), charts: { '*': state } } },

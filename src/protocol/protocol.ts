@@ -174,6 +174,8 @@ export interface ProtocolDeclaration<
    * of sizes show it.
    */
   readonly sizeDescriptions?: Readonly<Record<string, string>>;
+  /** If you change a size, put its old values here, so that saved lab links still open. */
+  readonly legacySizes?: Readonly<Record<string, Partial<NoInfer<ValuesOf<Parameters>>>>>;
   readonly roles: (parameters: ValuesOf<Parameters>) => Roles;
   /**
    * Whether a behavior can start with these inputs. If roles have several `inputs`, every
@@ -359,6 +361,7 @@ export interface Protocol {
   readonly parameters: ParameterRecord;
   readonly sizes: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
   readonly sizeDescriptions?: Readonly<Record<string, string>>;
+  readonly legacySizes?: Protocol['sizes'];
   readonly rolesFor: (parameters: ParameterValues) => RoleRecord;
   readonly initially: ((inputs: Readonly<Record<string, unknown>>) => boolean) | undefined;
   readonly networkFor: (parameters: ParameterValues) => Network;
@@ -419,6 +422,7 @@ const declarationKeys: Keys<ProtocolDeclaration<never, never, never>> = {
   parameters: true,
   sizes: true,
   sizeDescriptions: true,
+  legacySizes: true,
   roles: true,
   initially: true,
   network: true,
@@ -532,6 +536,7 @@ export function defineProtocol<
     parameters: ownRecord(declaration.parameters),
     sizes: ownRecord(declaration.sizes),
     sizeDescriptions: ownRecord(declaration.sizeDescriptions),
+    legacySizes: ownRecord(declaration.legacySizes),
     rolesFor: roles,
     initially: declaration.initially,
     networkFor,

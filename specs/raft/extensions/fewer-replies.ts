@@ -54,7 +54,7 @@ export const differencesFor = (given: Given) => [
 /** The named models. */
 export const sizes = {
   stale: { candidates: 2, stale: true },
-  full: { paper: true, terms: 4, entries: 2, crashes: 3 },
+  full: { paper: true, candidates: 3, terms: 4, entries: 2, crashes: 3 },
 } satisfies Sizes;
 
 /** What each size is for. */

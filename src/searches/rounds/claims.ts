@@ -67,7 +67,7 @@ export class Claims {
     else this.#invariants.set(name, LocalPredicate.ofStates(system, steps, name, property.holds));
   }
 
-  /** Rises whenever a property reads something new, which makes all earlier views too coarse. */
+  /** Rises whenever a property reads something new that makes the earlier views too coarse. */
   get version(): number {
     return this.reading.version + this.#stepReading.version;
   }

@@ -11,7 +11,7 @@ import type { LocalSteps } from './local-steps.ts';
 
 /** The views of local states, for the functions whose questions it has learned. */
 export class Reading {
-  /** Rises whenever a question is learned. All views are then numbered anew. */
+  /** Rises whenever a new question splits a view. All views are then numbered anew. */
   version = 0;
   readonly #steps: LocalSteps;
   readonly #keys = new Set<string>();
@@ -37,24 +37,47 @@ export class Reading {
       isLocal &&= own !== undefined;
       if (own === undefined) continue;
       this.#keys.add(key);
-      this.#questions[own.slot]!.push(own);
+      this.#add(own);
+    }
+    return isLocal;
+  }
+
+  #add(question: DataQuestion): void {
+    if (this.#splitsView(question)) {
       this.version += 1;
       this.#views = new Interner<string, number>();
       this.#known = new IntList();
     }
-    return isLocal;
+    this.#questions[question.slot]!.push(question);
+    const examples = this.#views.values;
+    this.#views = new Interner<string, number>();
+    for (const local of examples) this.#intern(local);
+  }
+
+  #splitsView({ slot, numberFor }: DataQuestion): boolean {
+    const answerIn = (local: number) => numberFor(this.#steps.slotValueOf(local));
+    return this.#known.all.some(
+      (known, local) =>
+        known > 0 &&
+        this.#steps.processOf(local) === slot &&
+        answerIn(local) !== answerIn(this.exampleOf(known - 1)),
+    );
   }
 
   /** The number of the view of a local state. Those of different processes differ. */
   viewOf(local: number): number {
     const known = this.#known.at(local);
     if (known > 0) return known - 1;
+    const view = this.#intern(local);
+    this.#known.set(local, view + 1);
+    return view;
+  }
+
+  #intern(local: number): number {
     const process = this.#steps.processOf(local);
     const value = this.#steps.slotValueOf(local);
     const answers = this.#questions[process]!.map(({ numberFor }) => numberFor(value));
-    const view = this.#views.intern(`${process} ${answers.join()}`, () => local);
-    this.#known.set(local, view + 1);
-    return view;
+    return this.#views.intern(`${process} ${answers.join()}`, () => local);
   }
 
   /** A local state with this view. */

@@ -76,10 +76,10 @@ export class RoundMoves {
   /** The moves in a list. */
   movesIn(list: number): readonly Move[] {
     const first = list + 1 + this.#search.steps.processCount;
-    return Array.from(
-      { length: this.lists.at(list) },
-      (_, at) => this.all[this.lists.at(first + at)]!,
-    );
+    const moves: Move[] = [];
+    for (let at = first; at < first + this.lists.at(list); at += 1)
+      moves.push(this.all[this.lists.at(at)]!);
+    return moves;
   }
 
   #newList(place: number, inbox: number): number {

@@ -301,21 +301,26 @@ function partitionWith(
 
 /**
  * The settings of a link that was stored before the protocol had all its parameters, or while its
- * mutation had other parameters.
+ * size or mutation had other parameters.
  *
  * @returns Undefined if the link has values for all parameters with a `legacy` value.
  */
 export function legacySettings(protocol: Protocol, settings: Settings): Settings | undefined {
   const { legacyParameters = {} } = protocol.mutations[settings.mutation ?? ''] ?? {};
-  const size = protocol.sizes[settings.size ?? ''] ?? {};
-  const ofMutation = Object.entries(legacyParameters).flatMap(([name, value]) =>
-    value === undefined || Object.hasOwn(size, name) ? [] : [[name, String(value)] as const],
+  const legacySize = protocol.legacySizes?.[settings.size ?? ''];
+  const size = legacySize ?? protocol.sizes[settings.size ?? ''] ?? {};
+  const ofMutation = Object.entries(legacyParameters).filter(
+    ([name]) => !Object.hasOwn(size, name),
+  );
+  const texts = [...ofMutation, ...Object.entries(legacySize ?? {})].flatMap(([name, value]) =>
+    value === undefined ? [] : [[name, String(value)] as const],
   );
   const parameters = {
     ...legacyValues(protocol.parameters),
-    ...Object.fromEntries(ofMutation),
+    ...Object.fromEntries(texts),
     ...settings.parameters,
   };
+  if (legacySize !== undefined) return { ...settings, size: undefined, parameters };
   return countOf(parameters) === countOf(settings.parameters)
     ? undefined
     : { ...settings, parameters };
