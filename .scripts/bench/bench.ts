@@ -39,8 +39,9 @@ if (tlcProblem !== undefined) {
 }
 const withSpin = hasSpin();
 if (!withSpin) process.stderr.write('Without spin and gcc, no row is compared with SPIN.\n');
-const chosen = benchModels.filter(({ name }) =>
-  values.page ? pageRows.includes(name) : values.only.some((text) => name.includes(text)),
+const chosen = benchModels.filter(
+  ({ name }) =>
+    (!values.page || pageRows.includes(name)) && values.only.some((text) => name.includes(text)),
 );
 // These rows take a quarter of an hour, and have a table of their own.
 const chosenPools = poolRows.filter((name) =>

@@ -107,6 +107,16 @@ const retries = (
   goal: [factor, yardstick.name],
 });
 
+/** A model with terms, ballots or epochs. Its goal is a multiple of the yardstick's time. */
+const inRounds = (name: string, factor: number, ...command: readonly string[]): BenchModel => ({
+  name: `rounds: ${name}`,
+  command,
+  keepsGrowing: true,
+  goal: [factor, yardstick.name],
+  peakRssBytesMax: 2 * 2 ** 30,
+  runsMax: 1,
+});
+
 /** The examples whose fixes declare a bound, with their exports in `designs/undeclared.js`. */
 const undeclared: Readonly<Record<string, string>> = {
   'growing/abp.ts': 'abp',
@@ -320,6 +330,32 @@ export const benchModels: readonly BenchModel[] = [
     peakRssBytesMax: 2 ** 30,
     runsMax: 1,
   },
+  inRounds('Raft, 4 terms, 1 entry', 2, 'specs/raft/model.ts'),
+  inRounds(
+    'the same, with the bug of figure 8',
+    3,
+    'raft',
+    '--size=full',
+    '--entries=1',
+    '--mutation=figure-8',
+  ),
+  inRounds('Raft, 4 terms, 2 entries', 20, 'specs/raft/model.ts', '--entries=2'),
+  inRounds(
+    'election, 6 terms',
+    1,
+    'model-tests/searches/rounds/protocols.ts',
+    '--fixed',
+    '--rounds-max=6',
+  ),
+  inRounds('stale-promise, 6 ballots', 1, ...fixOf('growing/stale-promise.ts'), '--rounds-max=6'),
+  inRounds(
+    'Kafka, 3 brokers, 5 epochs, 2 writes',
+    2,
+    designPath('retries/kafka-truncation.ts'),
+    '--brokers=3',
+    '--epochs=5',
+    '--writes=2',
+  ),
   growing('abp', 'bug', 2),
   growing('abp', 'fixed', 2),
   growing('selective-repeat', 'bug', 2),

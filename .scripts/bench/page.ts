@@ -45,6 +45,17 @@ const tables: Readonly<Record<string, PageTable>> = {
       'symbolic: saga, large with 12 services',
     ],
   },
+  rounds: {
+    columns: ['verdict', 'states', 'in T', 'MiB'],
+    rows: [
+      'rounds: Raft, 4 terms, 1 entry',
+      'rounds: the same, with the bug of figure 8',
+      'rounds: Raft, 4 terms, 2 entries',
+      'rounds: election, 6 terms',
+      'rounds: stale-promise, 6 ballots',
+      'rounds: Kafka, 3 brokers, 5 epochs, 2 writes',
+    ],
+  },
   endless: {
     columns: ['verdict', 'states', 'in T', 'MiB'],
     rows: [
@@ -73,14 +84,17 @@ export function writePoolTable(text: string): void {
   writeFileSync(file, withSection(readFileSync(file, 'utf8'), 'pool', text));
 }
 
-/** Replaces the other tables of the page by those of one run. */
+/** Replaces each other table of the page whose rows were all measured in one run. */
 export function writePage(measured: readonly Measured[]): void {
-  const rowOf = (name: string) => measured.find(({ model }) => model === name)!;
-  const page = Object.entries(tables).reduce(
+  const byName = new Map(measured.map((one) => [one.model, one]));
+  const rowOf = (name: string) => byName.get(name)!;
+  const complete = Object.entries(tables).filter(([, { rows }]) => rows.every(rowOf));
+  const page = complete.reduce(
     (text, [name, { columns, rows }]) =>
       withSection(text, name, markdownTable(rows.map(rowOf), columns, measured).trim()),
     readFileSync(file, 'utf8'),
   );
-  const unit = `In this run, T is ${rowOf(yardstick.name).cpuSeconds.toFixed(1)} CPU seconds.`;
-  writeFileSync(file, withSection(page, 'unit', unit));
+  const unit = () =>
+    `In this run, T is ${rowOf(yardstick.name).cpuSeconds.toFixed(1)} CPU seconds.`;
+  writeFileSync(file, pageRows.every(rowOf) ? withSection(page, 'unit', unit()) : page);
 }

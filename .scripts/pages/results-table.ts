@@ -11,23 +11,30 @@ import { doubtsOn, recordOf, resultIn } from '../../model-tests/support/results.
 /** The mutation that a row shows if no fault is known to break its protocol. */
 const mistakes: Readonly<Record<string, string>> = { 'vector-clocks': 'increment-without-merge' };
 
+/** What a short row says if size `full` verifies all its properties, in place of one of them. */
+const headlines: Readonly<Record<string, string>> = {
+  raft: 'all five guarantees of its paper, for 3 servers, 3 candidates, 4 terms, 2 entries and any number of crashes',
+};
+
 /** How many further properties a row names. */
-const namesMax = 3;
+const namesMax = 4;
 
 /** One short line for each main protocol. */
 export function shortResultsTable(): string {
   const rows = mainSpecs.map((protocol) => {
     const { id, title, properties } = protocol;
     const { cause, property } = breakOf(protocol);
-    const { verdict } = verdictsIn(recordOf(id).verdicts!.full!).find(
-      ({ name }) => name === property,
-    )!;
-    if (!verdict.startsWith('holds'))
-      throw new Error(`Size full of ${id} doesn't verify "${property}".`);
+    const claimed = verdictsIn(recordOf(id).verdicts!.full!).filter(
+      ({ name }) => name === property || id in headlines,
+    );
+    for (const { name, verdict } of claimed)
+      if (!verdict.startsWith('holds'))
+        throw new Error(`Size full of ${id} doesn't verify "${name}".`);
+    const isProof = claimed.every(({ verdict }) => verdict === 'holds');
     return [
       `[${title.replace(/ and .*/, '')}](specs/${id}/README.md)`,
-      `${plain(properties[property]!.says)}${verdict === 'holds' ? '' : ' †'}`,
-      groupedDigits(resultIn(id, 'full').distinct),
+      `${plain(headlines[id] ?? properties[property]!.says)}${isProof ? '' : ' †'}`,
+      statesText(id),
       plain(cause),
     ];
   });
@@ -44,9 +51,15 @@ export function resultsTable(): string {
   return table(head, mainSpecs.map(rowOf))!;
 }
 
+/** The search by rounds counts nodes, which have no depth. */
+function statesText(id: string): string {
+  const { distinct, depth } = resultIn(id, 'full');
+  return `${groupedDigits(distinct)}${depth === 0 ? ' nodes' : ''}`;
+}
+
 function rowOf(protocol: Protocol): readonly string[] {
   const { id, title, sizeDescriptions } = protocol;
-  const { distinct, cpuSeconds } = resultIn(id, 'full');
+  const { cpuSeconds } = resultIn(id, 'full');
   const { cause, property, options } = breakOf(protocol);
   const withCommand = (text: string, words: string) =>
     `${plain(text)}<br />${code(`npx faultline check ${id} ${words}`)}`;
@@ -54,7 +67,7 @@ function rowOf(protocol: Protocol): readonly string[] {
     `[${title}](${id}/README.md)`,
     holdsText(protocol, property),
     withCommand(sizeDescriptions!.full!, '--size full'),
-    groupedDigits(distinct),
+    statesText(id),
     `${Math.round(cpuSeconds)}\u00A0s`,
     withCommand(cause, options),
   ];

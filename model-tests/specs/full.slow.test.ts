@@ -8,16 +8,14 @@ import { likeliestFirst, mutatedSize } from '../../src/docgen/catching-sizes.ts'
 /** The mutations of the cores that size `full` can't show, and what it lacks for each. */
 const beyondFull: Readonly<Record<string, string>> = {
   'two-phase-commit uncertain-peer-aborts': 'participants that ask each other',
-  'raft vote-not-persisted': 'a crash',
-  'raft term-not-persisted': 'a crash',
-  'raft log-not-persisted': 'a crash',
   'raft votes-not-asked-again': 'liveness',
   'raft no-heartbeats': 'liveness',
-  'raft figure-8': 'a fourth term',
 };
 
 /** The mutations that violate another property in size `full` than the one that they declare. */
 const otherProperties: Readonly<Record<string, string>> = {
+  'raft applied-at-once': 'stateMachineSafety',
+  'raft sent-is-stored': 'leaderCompleteness',
   'redlock del-without-token': 'ownerOnlyRelease',
   'vector-clocks wrong-component': 'countsEvents',
 };

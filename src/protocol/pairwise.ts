@@ -3,7 +3,7 @@ import type { EventObject } from 'xstate';
 import { FaultlineError, requireKind } from '../base/errors.ts';
 import { monitor, type Monitor, type MonitorNotes } from './monitor.ts';
 import { observer } from './observer.ts';
-import { canonical, compareTexts } from './plain-data.ts';
+import { valueSet } from './plain-data.ts';
 
 /**
  * Declares that any two observations of a run are compatible, in whichever order they occur. List
@@ -41,11 +41,11 @@ export function pairwise<One extends EventObject, Other extends EventObject = On
   requireKind(`The third argument of "${says}"`, areCompatible, '(one, other) => …', isFunction);
   const rule = { says, types: both, areCompatible } as PairRule;
   const hear = ({ observed }: Memory, event: EventObject) =>
-    !observed.some((earlier) => areInConflict(rule, earlier, event)) && {
-      observed: withObservation(observed, event),
+    ![...observed].some((earlier) => areInConflict(rule, earlier, event)) && {
+      observed: valueSet([...observed, event]),
     };
   const rules = Object.fromEntries(rule.types.map((type) => [type, hear]));
-  const chart = observer<Memory>({ observed: [] }, rules);
+  const chart = observer<Memory>({ observed: new Set() }, rules);
   pairRules.set(chart.config, rule);
   return monitor(says, chart, notes);
 }
@@ -82,16 +82,8 @@ function violates(rule: PairRule, one: EventObject, other: EventObject): boolean
 }
 
 interface Memory {
-  /** Sorted and without repeats, so that the order of the observations adds no states. */
-  readonly observed: readonly EventObject[];
-}
-
-function withObservation(observed: Memory['observed'], event: EventObject): Memory['observed'] {
-  const textOf = (one: EventObject) => canonical(one, `the observation "${one.type}"`);
-  const text = textOf(event);
-  const at = observed.findIndex((one) => compareTexts(textOf(one), text) >= 0);
-  if (at < 0) return [...observed, event];
-  return textOf(observed[at]!) === text ? observed : observed.toSpliced(at, 0, event);
+  /** A Set, so that the order of the observations adds no states. */
+  readonly observed: ReadonlySet<EventObject>;
 }
 
 function isExactType(type: unknown): boolean {

@@ -50,27 +50,29 @@ function times<Item>(count: number, make: (index: number) => Item): Item[] {
 }
 
 /** A chart that looks up each step in a random table. */
-function randomChart(below: (count: number) => number, peerCount: number) {
+function randomChart(below: (count: number) => number, peerCount: number, sendsFirst: boolean) {
   const rows = times(4 + below(4), (at) => ({
     at,
     round: at === 0 ? 0 : below(4),
     color: at === 0 ? 0 : below(colors.length),
   }));
   const randomSend = () => ({ type: types[below(3)]!, peer: below(peerCount) });
-  const randomStep = (isIdle: boolean) =>
+  // Where a process can return to any row, a crash within a step rarely shows anything new.
+  const rowAfter = (at: number) => rows[sendsFirst ? at + 1 + below(2) : below(rows.length)];
+  const randomStep = (at: number, isIdle: boolean) =>
     isIdle
       ? undefined
       : {
-          before: times(Number(below(3) === 0), randomSend),
-          row: below(4) === 0 ? undefined : rows[below(rows.length)],
+          before: times(Number(sendsFirst || below(3) === 0), randomSend),
+          row: below(4) === 0 ? undefined : rowAfter(at),
           mark: below(6) === 0 ? 1 : undefined,
-          after: times(below(2), randomSend),
+          after: times(Number(below(sendsFirst ? 8 : 2) === 1), randomSend),
           observes: times(Number(below(5) === 0), () => ({ type: `o${below(2)}`, id: below(2) })),
         };
   const actionsFor = (idleChance: number) => {
-    const table = rows.map(() => {
-      const usual = randomStep(below(10) < idleChance);
-      return [usual, below(3) === 0 ? randomStep(false) : usual];
+    const table = rows.map(({ at }) => {
+      const usual = randomStep(at, below(10) < idleChance);
+      return [usual, below(3) === 0 ? randomStep(at, false) : usual];
     });
     return enqueueActions(({ context, enqueue }) => {
       const { at, mark, peers } = context as Context;
@@ -85,7 +87,10 @@ function randomChart(below: (count: number) => number, peerCount: number) {
     });
   };
   return createMachine({
-    context: ({ input }) => ({ ...rows[0], mark: 0, ...(input as object) }),
+    context: ({ input }) => {
+      const { peers, recovered } = input as Pick<Context, 'peers'> & { recovered?: object };
+      return { ...rows[0], mark: 0, peers, ...recovered };
+    },
     initial: 'running',
     states: {
       running: {
@@ -155,13 +160,16 @@ export function randomProtocol(seed: number): Protocol {
   const below = (count: number) => random.next() % count;
   const feature = features[seed % features.length]!;
   const isSymmetric = feature === 'a symmetric role';
-  const hasCrashes = /crashes|disks/.test(feature);
-  const count = isSymmetric || hasCrashes ? 2 : 2 + below(2);
+  const count = isSymmetric || /crashes|disks/.test(feature) ? 2 : 2 + below(2);
   const ids = times(count, (index) => `p${index + 1}`);
   const options = { stimuli: ['poke'], durable: ['at', 'round', 'color'] };
   const input = ({ id }: { readonly id: string }) => ({ peers: ids.filter((one) => one !== id) });
   const newRole = (more = {}) =>
-    role(randomChart(below, count - 1), { ...options, input, ...more } as never);
+    role(randomChart(below, count - 1, feature === 'crashes within steps'), {
+      ...options,
+      input,
+      ...more,
+    } as never);
   const roles = isSymmetric
     ? { p: newRole({ count, symmetric: true }) }
     : Object.fromEntries(ids.map((id) => [id, newRole()]));

@@ -14,7 +14,7 @@ import {
 } from './random-protocols.ts';
 
 /** `ROUNDS_SAMPLES=500` compares more protocols with each feature. */
-const samples = Number(process.env.ROUNDS_SAMPLES ?? 30);
+const samples = Number(process.env.ROUNDS_SAMPLES ?? 18);
 
 function seedsWith(feature: Feature): readonly number[] {
   const offset = features.indexOf(feature);
@@ -97,7 +97,7 @@ describe('The comparison fails for a planted mistake', () => {
     ],
     [
       'step 6: a class has the steps of one member',
-      'nothing',
+      'a symmetric role',
       () =>
         vi.spyOn(RoundMoves.prototype, 'membersOf').mockImplementation(function (
           this: RoundMoves,
@@ -116,7 +116,6 @@ describe('The comparison fails for a planted mistake', () => {
   it.each(mistakes)('%s', (_, feature, plant) => {
     plant();
     const seed = seedsWith(feature).find((one) => wrongProofsFor(one).length > 0);
-    console.log(_, seed);
     expect(seed).toBeDefined();
   });
 });

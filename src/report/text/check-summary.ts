@@ -33,6 +33,7 @@ import { largestLines } from './profile-text.ts';
 import { costlyText, exactStates } from './symbolic-text.ts';
 import { noProofText } from './scope-text.ts';
 import { longerTraceTexts } from './turns-text.ts';
+import { roundFieldsText } from './rounds-text.ts';
 import { counted, durationText, glyphsFor, hang, onOneLine, wrap } from '../text-layout.ts';
 
 /** What a summary needs besides the result. */
@@ -369,13 +370,15 @@ function endLines(
   const warnings = [unusedText(result), costlyText(result.symbolic)].filter(
     (one) => one !== undefined,
   );
-  const obsolete = obsoleteText(result);
+  const methods = [obsoleteText(result), roundFieldsText(result)].filter(
+    (one) => one !== undefined,
+  );
   return [
     ...largestLines(result, columns).map(palette.warn),
     ...growthLines(result, columns).map(palette.warn),
     ...warnings.flatMap((warning) => wrap(warning, columns).map(palette.warn)),
     ...doubtLines(result, { columns, palette }, ['unexplored']),
-    ...(obsolete === undefined ? [] : wrap(obsolete, columns).map(palette.dim)),
+    ...methods.flatMap((method) => wrap(method, columns).map(palette.dim)),
     ...(noProof === undefined ? [] : wrap(noProof, columns)),
     ...wrap(verdict, columns).map((line) => palette[tint](line)),
     ...acceptLines(result.offer, { columns, palette }),

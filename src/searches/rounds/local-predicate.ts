@@ -1,6 +1,6 @@
 /** Evaluates a property or the constraint on local states, one for each process. */
-import type { StepTest } from '../../engine/explore/checks.ts';
-import { compileStatePredicate, compileStepPredicate } from '../../engine/system/predicate.ts';
+import { DecisionTree, type Examine } from '../../engine/system/decision-tree.ts';
+import { examinerOf } from '../../engine/system/predicate.ts';
 import type { Query } from '../../engine/system/state-slots.ts';
 import type { System } from '../../engine/system/system.ts';
 import type { StatePredicate, StepPredicate } from '../../protocol/property.ts';
@@ -13,25 +13,28 @@ export class LocalPredicate {
   readonly query: Query;
   readonly #system: System;
   readonly #steps: LocalSteps;
-  readonly #test: StepTest;
+  readonly #tree: DecisionTree;
   #taughtCount = 0;
   #isLocal = true;
   #slots = new Int32Array();
   #words = new Int32Array();
 
-  private constructor(system: System, steps: LocalSteps, test: StepTest) {
+  private constructor(system: System, steps: LocalSteps, examine: Examine) {
     this.#system = system;
     this.#steps = steps;
-    this.#test = test;
+    // The faster way to run a predicate also reads whether a process is down, which splits views.
+    this.#tree = new DecisionTree(() => system.layout, examine);
     this.query = system.stateSlots.queries.at(-1)!;
   }
 
   static ofStates(system: System, steps: LocalSteps, name: string, holds: StatePredicate<View>) {
-    return new LocalPredicate(system, steps, compileStatePredicate(system, name, holds));
+    const examine = examinerOf(system, name, (view) => holds(view(0)));
+    return new LocalPredicate(system, steps, examine);
   }
 
   static ofSteps(system: System, steps: LocalSteps, name: string, holds: StepPredicate<View>) {
-    return new LocalPredicate(system, steps, compileStepPredicate(system, name, holds));
+    const examine = examinerOf(system, name, (view) => holds(view(0), view(1)));
+    return new LocalPredicate(system, steps, examine);
   }
 
   /**
@@ -47,10 +50,10 @@ export class LocalPredicate {
     if (this.#words.length !== 2 * wordCount) this.#words = new Int32Array(2 * wordCount);
     const words = this.#words.fill(0);
     layout.pack(slots, words, 0);
-    if (next === undefined) return this.#test(words, 0, words, 0);
+    if (next === undefined) return this.#tree.test(words, 0, words, 0);
     slots[this.#steps.processOf(next)] = nextValue;
     layout.pack(slots, words, wordCount);
-    return this.#test(words, 0, words, wordCount);
+    return this.#tree.test(words, 0, words, wordCount);
   }
 
   /** A global state with these local states. The array is reused. */
