@@ -11,10 +11,16 @@ interface Voter {
 
 type Input = Pick<Voter, 'peers'> & { readonly recovered?: Partial<Voter> };
 type Message = { readonly type: 'ask' | 'yes'; readonly term: number; readonly from: string };
+type Emitted = { readonly type: string; readonly term: number; readonly to?: string };
 export type Elected = { readonly type: 'elected'; readonly term: number; readonly from: string };
 
 const voter = setup({
-  types: { context: {} as Voter, events: {} as Message, input: {} as Input },
+  types: {
+    context: {} as Voter,
+    events: {} as Message,
+    input: {} as Input,
+    emitted: {} as Emitted,
+  },
   delays: { election: 1000 },
   actions: {
     stand: enqueueActions(({ context: { peers, term }, enqueue }) => {

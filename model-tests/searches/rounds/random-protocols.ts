@@ -79,7 +79,7 @@ function randomChart(below: (count: number) => number, peerCount: number, sendsF
       const step = table[at]![mark];
       if (step === undefined) return;
       const send = ({ type, peer }: ReturnType<typeof randomSend>) =>
-        enqueue.emit({ type, to: peers[peer] });
+        enqueue.emit({ type, to: peers[peer] } as never);
       step.before.forEach(send);
       enqueue.assign({ ...step.row, mark: step.mark ?? mark });
       step.after.forEach(send);
