@@ -116,7 +116,8 @@ function claimsFor(count: number, isSymmetric: boolean) {
   const stepInvariants = colors.map((color) => [
     `leaves${color}`,
     stepInvariant(`no process leaves ${color} beside the next color`, (before, after) => {
-      const [one, other] = [colorsIn(before as never), colorsIn(after as never)];
+      const one = colorsIn(before as never);
+      const other = colorsIn(after as never);
       const hasLeft = one.some((own, at) => own === color && other[at] !== color);
       return !hasLeft || !one.includes((color + 1) % 3);
     }),

@@ -115,7 +115,7 @@ describe('A property of pairs', () => {
     const roles = terms.map((term, at) => {
       const actions = emit({ type: 'elected', term });
       const states = { waiting: { after: { 1000: { target: 'leading', actions } } }, leading: {} };
-      return [`leader${at}`, role(createMachine({ initial: 'waiting', states }))];
+      return [`leader${at}`, role(createMachine({ initial: 'waiting', states }))] as const;
     });
     const time = { timeouts: 'timed' } as const;
     const protocol = defineProtocol({

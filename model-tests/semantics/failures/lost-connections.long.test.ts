@@ -482,7 +482,7 @@ describe('A client of ZooKeeper gets connectionLoss', () => {
       faults: faultsFor,
       properties: ({ reachable }) => ({
         three: reachable('three writes are pending', (view) => {
-          const [session] = view.process('server').context.sessions;
+          const [session] = view.process('server').context.sessions as { proposals?: object[] }[];
           return session?.proposals?.length === 3;
         }),
       }),

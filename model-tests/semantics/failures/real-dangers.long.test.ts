@@ -521,7 +521,9 @@ describe.each(['accurate', 'timed'] as const)('With %s timeouts, a session', (ti
       queued: { on: { poll: { target: 'held', actions: grant } } },
       held,
     };
-    const ownerOf = ({ context }: Pick<Step, 'context'>) => [context.holder || 'client'];
+    const ownerOf = ({ context }: Pick<Step, 'context'>) => [
+      context.holder === 0 ? 'client' : (context.holder ?? 'client'),
+    ];
     const protocol = trusting(serving(states, ownerOf), ['acquire'], ['hello', 'poll']);
     expect(await verdictOn(protocol)).toBe(verdict);
     if (isTimed) expect(verdictOfZones(protocol)).toBe(verdict);

@@ -305,8 +305,12 @@ function outcomeOn(check: CheckState, variant: Variant, { grounds }: Judged): Ch
     ...(main.covering && isCutShort(ending) && explicit && { growth: explicit.growth }),
     knownSteps: [...tables].map((one) => ({ ...one, properties: byTables.get(one) ?? [] })),
   };
-  const hasBound = main.bound?.isChosen ?? (isCutShort(ending) && mayChooseBound(variant));
-  return hasBound || variant.hasChosenRounds ? withChosenBound(check, searches, outcome) : outcome;
+  return hasChosenBound(variant, outcome) ? withChosenBound(check, searches, outcome) : outcome;
+}
+
+function hasChosenBound(variant: Variant, { bound, ending }: CheckOutcome): boolean {
+  if (variant.hasChosenRounds) return true;
+  return bound?.isChosen ?? (isCutShort(ending) && mayChooseBound(variant));
 }
 
 /**

@@ -72,7 +72,9 @@ export function neverWrites(value: unknown, seen = new Set<unknown>()): boolean 
   seen.add(value);
   if (isProxy(value)) return false;
   if (typeof value !== 'function') {
-    const fields = Object.values(Object.getOwnPropertyDescriptors(value));
+    const fields: { get?: unknown; value?: unknown }[] = Object.values(
+      Object.getOwnPropertyDescriptors(value),
+    );
     return (
       isPlain(value as object) && fields.every((one) => neverWrites(one.get ?? one.value, seen))
     );

@@ -181,7 +181,7 @@ function withLimits(
       isLimitBeyond: (count) => isBeyond(old!, count),
     });
     if (limit !== undefined) limits[id] = limit;
-    if (symbols === undefined || cause === 'started' || cause === 'recovered') continue;
+    if (symbols === undefined || ['started', 'recovered'].includes(cause)) continue;
     // The zone search (which treats time symbolically) has no ticks that could renew the timer, so
     // the timer is renewed when the heartbeats stop. If they have only just resumed, none has been
     // sent yet.

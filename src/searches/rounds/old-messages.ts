@@ -88,7 +88,9 @@ class MessageGroup {
     const freshCopy = () => {
       values = [];
       const getters = () =>
-        this.#fields.map((field, at) => [field, { enumerable: true, get: getterOf(field, at) }]);
+        this.#fields.map(
+          (field, at) => [field, { enumerable: true, get: getterOf(field, at) }] as const,
+        );
       return (copy ??= Object.defineProperties({}, Object.fromEntries(getters())) as EventData);
     };
     this.#messages.push({ message, event, freshCopy });

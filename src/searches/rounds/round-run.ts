@@ -123,7 +123,7 @@ export class RoundRun {
     do {
       // The first alarm may be false, so later ones are tried whenever the effort has doubled.
       let confirmAt = 0;
-      for (const _ of search.finishRound()) {
+      for (const round = search.finishRound(); round.next().done !== true;) {
         yield;
         if (search.alarms.size === 0 || search.expansionCount < confirmAt) continue;
         if (!search.isOutdated) yield* this.#confirmAlarms(search, model);

@@ -313,7 +313,7 @@ export function legacySettings(protocol: Protocol, settings: Settings): Settings
     ([name]) => !Object.hasOwn(size, name),
   );
   const texts = [...ofMutation, ...Object.entries(legacySize ?? {})].flatMap(([name, value]) =>
-    value === undefined ? [] : [[name, String(value)] as const],
+    value === undefined ? [] : [[name, String(value as number | string | boolean)] as const],
   );
   const parameters = {
     ...legacyValues(protocol.parameters),
