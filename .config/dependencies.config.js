@@ -61,7 +61,7 @@ const excluded = {
  * tests themselves, they may import anything.
  */
 const testParts =
-  '^model-tests/(semantics/failures/every-interpreter|support/without-zones|saved-formats/stretch-runs|searches/zones/(comparison|(liveness|random)-(comparison|protocols))|honest-verdicts/(doubts/surfaces|no-false-pass/.*-rows)|interfaces/cli/support/built|support/(every-lesson|lab-browser|openings|results|survival|task-solutions)|searches/(symbolic/(comparison|random-liveness)|turns/turns-comparison)|compared-with/naive-checker/featured-protocols)\\.ts$';
+  '^model-tests/(semantics/failures/every-interpreter|support/without-zones|saved-formats/stretch-runs|searches/zones/(comparison|(liveness|random)-(comparison|protocols))|honest-verdicts/(doubts/surfaces|no-false-pass/.*-rows)|interfaces/cli/support/built|support/(every-lesson|lab-browser|openings|results|survival|task-solutions)|searches/(rounds/random-protocols|symbolic/(comparison|random-liveness)|turns/turns-comparison)|compared-with/naive-checker/featured-protocols)\\.ts$';
 
 /** Only tests read what a spec is expected to survive. */
 const expectedCells = '^specs/[^/]+/results/survival\\.ts$';
