@@ -51,10 +51,10 @@ export function resultsTable(): string {
   return table(head, mainSpecs.map(rowOf))!;
 }
 
-/** The search by rounds counts nodes, which have no depth. */
+/** The search by rounds counts nodes. It reports their moves, but no depth. */
 function statesText(id: string): string {
-  const { distinct, depth } = resultIn(id, 'full');
-  return `${groupedDigits(distinct)}${depth === 0 ? ' nodes' : ''}`;
+  const { distinct, generated, depth } = resultIn(id, 'full');
+  return `${groupedDigits(distinct)}${depth === 0 && generated > 0 ? ' nodes' : ''}`;
 }
 
 function rowOf(protocol: Protocol): readonly string[] {
