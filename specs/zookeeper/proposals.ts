@@ -24,6 +24,12 @@ type Proposal = NonNullable<Session['proposals']>[number];
 /** What remains in flight of a write that its client library has given up on. */
 type PendingWrite = Received<{ readonly type: 'pendingWrite'; readonly request: Proposal }>;
 
+/**
+ * A session lists this many equal proposals. After a further one, its proposals can commit in any
+ * order and any number of times, so that a client which retries forever has finitely many states.
+ */
+const copiesMax = 2;
+
 /** The leader commits a proposal of a session. Its older proposals are lost. */
 interface Commit extends api.InSession {
   readonly type: 'commit';
@@ -67,9 +73,14 @@ function mayPropose({ context, event: { request, from } }: Step<PendingWrite>): 
   return isOpen(context, { ...request, from });
 }
 
-const propose = assign(({ context, event: { request } }: Step<PendingWrite>) =>
-  replacingProposals(context, request.session, [...proposalsOf(context, request.session), request]),
-);
+const propose = assign(({ context, event: { request } }: Step<PendingWrite>) => {
+  const { session } = request;
+  const earlier = proposalsOf(context, session);
+  const copies = earlier.filter((one) => JSON.stringify(one) === JSON.stringify(request));
+  const hasMany = copies.length === copiesMax;
+  const proposals = hasMany ? earlier : [...earlier, request];
+  return replacingProposals(context, session, proposals, hasMany || repeats(context, session));
+});
 
 const settle = assign(({ context, event }: Step<EventObject & api.InSession>) =>
   replacingProposals(context, event.session, []),
@@ -87,7 +98,7 @@ const commit = enqueueActions<
   if (write === undefined) return;
   const operations = write.type === 'multi' ? write.operations : [write];
   const multi = { type: 'multi', session, operations } as const;
-  enqueue.assign(replacingProposals(context, session, later));
+  if (!repeats(context, session)) enqueue.assign(replacingProposals(context, session, later));
   enqueue({ type: 'notifyWatchers', params: afterMulti(context, multi).changes });
   enqueue({ type: 'executeMulti', params: multi });
 });
@@ -96,8 +107,20 @@ function proposalsOf({ sessions }: Tree, session: number): readonly Proposal[] {
   return sessions.find(({ id }) => id === session)?.proposals ?? [];
 }
 
-function replacingProposals(tree: Tree, session: number, proposals: readonly Proposal[]) {
-  const replaced = ({ proposals: _earlier, ...own }: Session): Session =>
-    proposals.length === 0 ? own : { ...own, proposals };
+function repeats({ sessions }: Tree, session: number): boolean {
+  return sessions.some(({ id, repeatsProposals }) => id === session && repeatsProposals);
+}
+
+function replacingProposals(
+  tree: Tree,
+  session: number,
+  proposals: readonly Proposal[],
+  isRepeating = false,
+) {
+  const replaced = ({ proposals: _earlier, repeatsProposals: _did, ...own }: Session): Session => ({
+    ...own,
+    ...(proposals.length > 0 && { proposals }),
+    ...(isRepeating && { repeatsProposals: true }),
+  });
   return { sessions: tree.sessions.map((one) => (one.id === session ? replaced(one) : one)) };
 }

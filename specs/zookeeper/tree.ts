@@ -50,6 +50,8 @@ export interface Session {
    * Absent if there are none.
    */
   readonly proposals?: readonly (api.Create | api.Delete | api.SetData | api.Multi)[];
+  /** Present if there are more proposals than listed, so that each can commit again and again. */
+  readonly repeatsProposals?: true;
 }
 
 /** A transaction that has changed nodes. */

@@ -117,7 +117,7 @@ export interface SearchReport {
    * alike.
    */
   readonly refusal?: string;
-  /** For the covering search: why it wasn't used at all, or not for some properties. */
+  /** For the searches by covering and by rounds: why it has left some or all properties open. */
   readonly unsuited?: string;
 }
 

@@ -14,6 +14,7 @@ import { describe, expect, it } from 'vitest';
 import { createMachine, emit } from 'xstate';
 import { model as raft } from '../../../specs/raft/model.ts';
 import { raft as raftSpec } from '../../../specs/raft/spec.ts';
+import { roundsParts } from '../../../src/report/text/rounds-text.ts';
 import { RoundRun } from '../../../src/searches/rounds/round-run.ts';
 import { ZoneRun } from '../../../src/searches/zones/zone-run.ts';
 import { faultline } from '../../interfaces/cli/support/faultline.ts';
@@ -62,6 +63,20 @@ describe('The search by rounds', () => {
     const protocol = { ...election, properties: { ...election.properties, few } } as Protocol;
     expect([...finished(protocol, fixed, 6).claims.open]).toEqual(['oneLeader']);
     expect(checkSync(protocol, { ...fixed, roundsMax: 6 }).verdict).toBe('violated');
+  });
+
+  it('proves nothing if a process starts beyond the bound', () => {
+    const { claims, obstacle } = finished(election, fixed, -1);
+    expect([claims.open.size, obstacle]).toEqual([0, 'a process already starts in round 0']);
+  });
+
+  it('names each field in the verdict, unless all have the same word', () => {
+    const textOf = (fields: Record<string, string>) =>
+      roundsParts({ rounds: { fields, max: 2, proved: [], hasAnyCrashes: false }, properties: [] });
+    expect(textOf({ voter: 'term', leader: 'currentTerm' })).toEqual(['for terms up to 2']);
+    expect(textOf({ client: 'seq', voter: 'term' })).toEqual([
+      'for seq of client and term of voter up to 2',
+    ]);
   });
 
   it('decides nothing by an alarm without a run', () => {

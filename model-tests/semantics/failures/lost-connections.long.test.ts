@@ -471,9 +471,23 @@ describe('A client of ZooKeeper gets connectionLoss', () => {
   });
 
   it.each([
+    ['a one-way partition', { faults: { partition: { max: 1, shapes: ['oneWay'] } } }],
+    ['any number of losses', { network: { loss: { max: 'unbounded' } } }],
+  ])('or repeats its write on each report of %s, with finitely many states', (_, failures) => {
+    const again = { target: 'creating', reenter: true };
+    const client = chartOf({
+      creating: { entry: create, on: { connectionLoss: again, '*': 'done' } },
+    });
+    const protocol = withClient(server, client, failures as never);
+    expect(checkSync(protocol, { search: 'breadth-first', statesMax: 20_000 }).verdict).toBe(
+      'holds',
+    );
+  });
+
+  it.each([
     ['a crash', (client: object) => withClient(server, client, restartOf('server'))],
     ['a partition', parted({ max: 1, messages: 'dropped' })],
-  ])('or loses three equal writes in %s, which are all pending', (_, under) => {
+  ])('or loses three equal writes in %s, which can all commit', (_, under) => {
     const client = chartOf({ creating: { entry: [create, create, create] } });
     const { rolesFor, faultsFor } = under(client);
     const protocol: Protocol = defineProtocol({
@@ -481,9 +495,11 @@ describe('A client of ZooKeeper gets connectionLoss', () => {
       roles: rolesFor,
       faults: faultsFor,
       properties: ({ reachable }) => ({
-        three: reachable('three writes are pending', (view) => {
-          const [session] = view.process('server').context.sessions as { proposals?: object[] }[];
-          return session?.proposals?.length === 3;
+        three: reachable('more than two writes are pending', (view) => {
+          const [session] = view.process('server').context.sessions as {
+            repeatsProposals?: true;
+          }[];
+          return session?.repeatsProposals === true;
         }),
       }),
     });

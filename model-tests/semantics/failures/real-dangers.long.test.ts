@@ -529,6 +529,32 @@ describe.each(['accurate', 'timed'] as const)('With %s timeouts, a session', (ti
     if (isTimed) expect(verdictOfZones(protocol)).toBe(verdict);
   });
 
+  it('of a queued ticket can expire, although the same step starts a session for the sender', async () => {
+    const states = {
+      busy: { on: { acquire: 'queued' } },
+      queued: { on: { poll: { target: 'held', actions: note('waiter') } } },
+      held: { ...held, after: { ...held.after, presence: {} } },
+    };
+    const { chart } = serving(states);
+    const server = role(chart.provide({ delays: { presence: 3000 } }), {
+      failures: ['session', 'presence'],
+      awaits: { session: () => ['client'], presence: ({ context }: Step) => [context.waiter] },
+    } as never);
+    expect(await verdictOn(trusting(server, ['acquire'], ['poll']))).toBe('violated');
+  });
+
+  it('lasts if its client is looked up by the name of the sender', async () => {
+    const states = {
+      busy: { on: { '*': 'free' } },
+      free: { on: { poll: { target: 'held', actions: note('holder') } } },
+      held,
+    };
+    const accounts = new Map<unknown, { process: string }>([['client', { process: 'client' }]]);
+    const ownerOf = ({ context }: Step) => [accounts.get(context.holder)!.process];
+    const protocol = trusting(serving(states, ownerOf), ['acquire'], ['hello', 'poll']);
+    expect(await verdictOn(protocol)).toBe('holds');
+  });
+
   it('lasts if the request of the next life has brought the name of the client', async () => {
     const free = { on: { acquire: { target: 'held', actions: note('holder') } } };
     const renewing = { ...held, on: { write: { target: 'held', reenter: true } } };

@@ -2,7 +2,6 @@
  * Finds the sessions of a server, and tells to which life of a restarted client a new one belongs.
  * If a step doesn't show that, the session is uncertain: see `sessions.ts`.
  */
-import { FaultlineError } from '../../base/errors.ts';
 import { memoize } from '../../base/maps.ts';
 import { isAlike } from '../../protocol/plain-data.ts';
 import type { ProcessDeclaration } from '../../protocol/process-declarations.ts';
@@ -18,7 +17,7 @@ import { isFailureTimer, type SessionTimer } from './failures.ts';
 /** The sessions that run in a state of a chart. */
 export function sessionsIn(
   declaration: ProcessDeclaration,
-  state: LocalState,
+  state: Pick<LocalState, 'snapshot' | 'timers'>,
 ): readonly SessionTimer[] {
   const context = state.snapshot.context as Readonly<Record<string, unknown>>;
   return state.timers.flatMap(({ id }) => {
@@ -64,29 +63,41 @@ export function introduces(step: RepeatableStep, session: SessionTimer): boolean
     ...(!known.some((text) => text.includes(client)) && stored.includes(client) ? [client] : []),
   ];
   if (newNames.length === 0) return false;
-  return newNames.some((one) => followsName(step, one)) || remembersNothing(step);
+  return newNames.some((one) => followsName(step, session, one)) || remembersNothing(step);
 }
 
 /** The name that replaces another in a message, to see what depends on that name. */
 export const standInName = '(another name)';
 
-/** Whether the session's name comes from the message: with another name, the step starts another. */
-function followsName({ server, message, take }: RepeatableStep, name: string): boolean {
+/** Whether a session comes from a name in the message: with another name, the step starts another. */
+function followsName(step: RepeatableStep, { id, client }: SessionTimer, name: string): boolean {
+  const other = stateAfterRenaming(step, name);
+  if (other?.timers.length !== step.next.timers.length) return false;
+  if (!other.timers.some((timer) => timer.id === id)) return true;
+  const awaitedIn = ({ snapshot, timers }: LocalState) =>
+    sessionsIn(step.server, { snapshot, timers: timers.filter((timer) => timer.id === id) });
+  const { length } = awaitedIn(step.next);
   try {
-    const { next } = take({ kind: 'event', event: renamed(message, name) as TypedEvent });
-    return sessionsIn(server, next).some(
-      ({ id, client }) => client === standInName || id.includes(standInName),
-    );
-  } catch (error) {
+    const awaited = awaitedIn(other);
+    return awaited.length === length && awaited.every((one) => one.client !== client);
+  } catch {
+    // `awaits` has looked the name up.
+    return true;
+  }
+}
+
+function stateAfterRenaming({ message, take }: RepeatableStep, name: string) {
+  try {
+    return take({ kind: 'event', event: renamed(message, name) as TypedEvent }).next;
+  } catch {
     // The chart may only accept the names that it knows.
-    if (error instanceof FaultlineError) return false;
-    throw error;
+    return undefined;
   }
 }
 
 function renamed(data: unknown, name: string): unknown {
-  if (typeof data === 'string' || typeof data === 'number')
-    return String(data) === name ? standInName : data;
+  if (typeof data === 'string') return data === name ? standInName : data;
+  if (typeof data === 'number') return String(data) === name ? data + 1 : data;
   if (Array.isArray(data)) return data.map((item) => renamed(item, name));
   if (!isObject(data) || Object.getPrototypeOf(data) !== Object.prototype) return data;
   const entries = Object.entries(data);
@@ -97,7 +108,10 @@ function renamed(data: unknown, name: string): unknown {
 
 /** Whether the server is as it started, so that no request can be waiting. */
 function remembersNothing({ server, before, take }: RepeatableStep): boolean {
-  return server.inputs.every((input) => hasSameData(take({ kind: 'start', input }).next, before));
+  return server.inputs.every((input) => {
+    const { next } = take({ kind: 'start', input });
+    return hasSameData(next, before) && isAlike(next.timers, before.timers);
+  });
 }
 
 /**
@@ -109,8 +123,10 @@ export function onlyRenews(step: StartingStep, session: SessionTimer, wasOrphan:
   return isMeant && hasSameData(step.before, step.next);
 }
 
-function hasSameData({ snapshot: one }: LocalState, { snapshot: other }: LocalState): boolean {
-  return isAlike([one.value, one.context], [other.value, other.context]);
+/** False for states with actors, which may hold requests. */
+function hasSameData(one: LocalState, other: LocalState): boolean {
+  const dataOf = ({ snapshot }: LocalState): unknown => [snapshot.value, snapshot.context];
+  return (one.actors ?? other.actors) === undefined && isAlike(dataOf(one), dataOf(other));
 }
 
 /**

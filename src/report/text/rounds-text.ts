@@ -1,5 +1,6 @@
 /** The words for a result of the search by rounds. */
 import type { PropertyResult, RoundsResult, SearchResult } from '../../engine/verdict/verdict.ts';
+import type { ExplainedCheck } from '../../check/explain.ts';
 import { showsWitness } from '../../protocol/property-scopes.ts';
 import { grouped, onOneLine } from '../text-layout.ts';
 
@@ -34,12 +35,29 @@ export function roundsParts({ rounds, properties }: InRounds, max?: number): rea
 
 /** The sentence that names the fields which the search has taken for rounds. */
 export function roundFieldsText({ rounds }: Pick<InRounds, 'rounds'>): string | undefined {
-  const fields = Object.entries(rounds?.fields ?? {}).map(([role, path]) => `${path} of ${role}`);
-  return rounds && onOneLine(`The search went round by round, by ${fields.join(' and ')}.`);
+  return rounds && `The search went round by round, by ${fieldsText(rounds)}.`;
 }
 
-/** The protocol's own word for its rounds, if a field has one. */
+/** The sentence that says why `roundsMax` hasn't ended a check. */
+export function missedRoundsText({ searches, verdict }: ExplainedCheck): string | undefined {
+  const why = searches?.find(({ name }) => name === 'rounds')?.unsuited;
+  if (why === undefined || verdict !== 'unknown') return undefined;
+  return `roundsMax only limits the search by rounds, and ${why}. For the other searches, limit the rounds with a constraint.`;
+}
+
+function fieldsText({ fields }: RoundsResult): string {
+  const named = Object.entries(fields).map(([role, path]) => `${path} of ${role}`);
+  return onOneLine(named.join(' and '));
+}
+
+/** The protocol's own word for its rounds, if all fields have the same. Otherwise, their names. */
 function nounOf(rounds: RoundsResult | undefined): string {
-  const fields = Object.values(rounds?.fields ?? {}).join();
-  return `${/term|ballot|epoch|view/i.exec(fields)?.[0].toLowerCase() ?? 'round'}s`;
+  if (rounds === undefined) return 'rounds';
+  const nouns = Object.values(rounds.fields).map((path) =>
+    /(?:term|ballot|epoch|view|round)$/i.exec(path)?.[0].toLowerCase(),
+  );
+  const [first] = nouns;
+  return first !== undefined && nouns.every((one) => one === first)
+    ? `${first}s`
+    : fieldsText(rounds);
 }

@@ -12,7 +12,7 @@ import { MergedForms } from '../../engine/system/forms/merged-forms.ts';
 import { resultOf } from '../../engine/verdict/search-result.ts';
 import type { CheckProgress, RoundsResult, Scope } from '../../engine/verdict/verdict.ts';
 import { budgetsFrom, noteExceeded } from '../../protocol/budgets.ts';
-import { limitOf } from '../../protocol/faults.ts';
+import { canFail } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { ModelFact } from '../model-facts.ts';
 import type { AsyncCheckOptions } from '../options.ts';
@@ -29,6 +29,9 @@ import { RoundRun } from './round-run.ts';
 
 /** The work of each operation. See `workOf` for the unit. */
 const workPer = { expansion: 2, move: 0.3, evaluation: 2, watchedStep: 20, replayedStep: 10 };
+
+const usualObstacle =
+  'it only decides properties of pairs, and invariants and step invariants about local states';
 
 /** The search by rounds, in slices. */
 export class RoundsSearch implements SlicedSearch {
@@ -81,12 +84,15 @@ export class RoundsSearch implements SlicedSearch {
   status(): SearchStatus {
     const run = this.#run;
     const { open } = run.claims;
+    const givenUp = Object.keys(this.#model.properties).filter((name) => !open.has(name));
+    const isMissed = this.#options.roundsMax !== undefined && givenUp.length > 0;
     return {
       states: run.nodeCount,
+      unsuited: isMissed ? (run.obstacle ?? usualObstacle) : undefined,
       ownWork: ownWorkOf(this),
       hasFinding: run.isShortening,
       limit: this.#isFull ? 'bytesMax' : undefined,
-      givenUp: Object.keys(this.#model.properties).filter((name) => !open.has(name)),
+      givenUp,
     };
   }
 
@@ -156,18 +162,19 @@ export class RoundsSearch implements SlicedSearch {
     return {
       ...(exceeded.length > 0 && { budgets: budgetsFrom(exceeded) }),
       ...(rounds !== undefined && { rounds }),
-      ...(bounds!.constrainedCount > 0 && { constraint: true }),
+      ...(bounds!.hasConstrained && { constraint: true }),
     };
   }
 
   #result(): RoundsResult {
     const { fields, completed, claims } = this.#run;
-    const { crash, total } = this.#model.faults;
+    const model = this.#model;
     return {
       fields: Object.fromEntries([...fields].map(([role, path]) => [role, path.join('.')])),
       max: Math.max(completed.max, 0),
       proved: [...claims.open],
-      hasAnyCrashes: limitOf(crash) > 0 && total !== 0,
+      hasAnyCrashes:
+        model.faults.total !== 0 && model.processes.every((one) => canFail(model, 'crash', one)),
     };
   }
 }

@@ -5,7 +5,7 @@
  */
 import type { Pausable } from '../../engine/explore/pausable.ts';
 import { limitOf } from '../../protocol/faults.ts';
-import { awakePlace, type Move } from './round-moves.ts';
+import { awakePlace, type RoundMove } from './round-moves.ts';
 import type { RoundNodes } from './round-nodes.ts';
 import type { Alarm, RoundSearch, Waypoint } from './round-search.ts';
 
@@ -29,7 +29,7 @@ interface PathState {
   readonly sets: Int32Array;
   readonly crashCount: number;
   readonly previous?: PathState;
-  readonly move?: Move;
+  readonly move?: RoundMove;
 }
 
 /** Lists paths to the alarms of the current round. It yields undefined to pause. */
@@ -97,7 +97,7 @@ function forEachMove(
   round: RoundNodes,
   node: number,
   sets: Int32Array,
-  visit: (move: Move, target: number) => void,
+  visit: (move: RoundMove, target: number) => void,
 ): void {
   const places = round.placesOf(node);
   for (const [process, place] of places.entries()) {

@@ -13,7 +13,7 @@ import { hasTrait } from '../../protocol/property-scopes.ts';
 import type { Invariant, StepInvariant } from '../../protocol/property.ts';
 import { LocalPredicate } from './local-predicate.ts';
 import type { LocalSteps } from './local-steps.ts';
-import { combinationsOf, Reading } from './reading.ts';
+import { combinationsOf, LocalViews } from './local-views.ts';
 import { TupleTable } from './tuple-table.ts';
 
 /** A local step, by the local states before and after it. */
@@ -29,10 +29,10 @@ export class Claims {
   /** The names of the properties that have neither a counterexample, nor were given up. */
   readonly open = new Set<string>();
   /** What the invariants read. */
-  readonly reading: Reading;
+  readonly reading: LocalViews;
   evaluationCount = 0;
   readonly #steps: LocalSteps;
-  readonly #stepReading: Reading;
+  readonly #stepReading: LocalViews;
   readonly #invariants = new Map<string, LocalPredicate>();
   readonly #stepInvariants = new Map<string, LocalPredicate>();
   readonly #pairs = new Map<string, PairRule>();
@@ -47,8 +47,8 @@ export class Claims {
   constructor(system: System, steps: LocalSteps) {
     const { properties, monitors } = system.stateSlots.model;
     this.#steps = steps;
-    this.reading = new Reading(steps);
-    this.#stepReading = new Reading(steps);
+    this.reading = new LocalViews(steps);
+    this.#stepReading = new LocalViews(steps);
     this.#judged = new TupleTable(steps.processCount, 1);
     for (const [name, property] of Object.entries(properties)) {
       if (!hasTrait(property, 'isAssertion')) continue;
@@ -165,7 +165,7 @@ export class Claims {
    * Whether an open property is false. It is given up if it reads more than local states, or if it
    * throws, since no real run may get to these states.
    */
-  #fails(name: string, holds: () => boolean, predicate?: LocalPredicate, reading?: Reading) {
+  #fails(name: string, holds: () => boolean, predicate?: LocalPredicate, reading?: LocalViews) {
     if (!this.open.has(name)) return false;
     this.evaluationCount += 1;
     try {

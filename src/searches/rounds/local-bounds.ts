@@ -13,7 +13,7 @@ import type { SourceBudget } from '../../protocol/budgets.ts';
 import type { View } from '../../protocol/view.ts';
 import { LocalPredicate } from './local-predicate.ts';
 import type { LocalSteps } from './local-steps.ts';
-import { combinationsOf, Reading } from './reading.ts';
+import { combinationsOf, LocalViews } from './local-views.ts';
 
 /**
  * A local state counts as within the constraint if this many evaluations can't show that it isn't.
@@ -28,9 +28,11 @@ const isOutside = 2;
 export class LocalBounds {
   /** The budgets that have cut off a local state. */
   readonly exceeded = new Map<string, SourceBudget>();
+  /** Whether the constraint has ever cut off a local state. */
+  hasConstrained = false;
   readonly #steps: LocalSteps;
   readonly #constraint: LocalPredicate | undefined;
-  readonly #reading: Reading;
+  readonly #reading: LocalViews;
   /** For each local state, `isWithin` or `isOutside`. 0 until that is decided. */
   readonly #decisions = new IntList();
   readonly #within: number[] = [];
@@ -45,7 +47,7 @@ export class LocalBounds {
   constructor(system: System, steps: LocalSteps) {
     const { constraint } = system.stateSlots.model.protocol;
     this.#steps = steps;
-    this.#reading = new Reading(steps);
+    this.#reading = new LocalViews(steps);
     this.#constraint =
       constraint && LocalPredicate.ofStates(system, steps, 'constraint', constraint);
     for (const local of new Set(steps.starts().flat())) this.#admit(local);
@@ -66,6 +68,7 @@ export class LocalBounds {
     else this.#decisions.set(local, isOutside);
     if (exclusion === 'certain') this.#certainCount += 1;
     if (exclusion === 'so far') this.#doubtful.push(local);
+    this.hasConstrained ||= this.constrainedCount > 0;
     return exclusion === 'none';
   }
 

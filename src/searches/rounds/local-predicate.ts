@@ -6,7 +6,7 @@ import type { System } from '../../engine/system/system.ts';
 import type { StatePredicate, StepPredicate } from '../../protocol/property.ts';
 import type { View } from '../../protocol/view.ts';
 import type { LocalSteps } from './local-steps.ts';
-import type { Reading } from './reading.ts';
+import type { LocalViews } from './local-views.ts';
 
 /** A compiled predicate. It sees no messages and no faults, so {@link teach} must confirm it. */
 export class LocalPredicate {
@@ -69,7 +69,7 @@ export class LocalPredicate {
    * Tells its reading what the predicate has read so far. Returns false if that is more than local
    * states, so that the results mean nothing.
    */
-  teach(reading: Reading): boolean {
+  teach(reading: LocalViews): boolean {
     const { asked } = this.query;
     if (asked.size > this.#taughtCount) this.#isLocal = reading.learn(asked);
     this.#taughtCount = asked.size;

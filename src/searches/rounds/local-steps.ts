@@ -23,7 +23,7 @@ import { withSender } from '../../protocol/send.ts';
 type Context = Readonly<Record<string, unknown>>;
 
 /** What a step emits. Equal effects are the same object. */
-export interface Effects {
+export interface StepEffects {
   readonly id: number;
   /** Numbers in the engine's table of messages. */
   readonly sends: readonly number[];
@@ -32,10 +32,10 @@ export interface Effects {
 }
 
 /** A step of one process. */
-export interface Step {
+export interface RoundStep {
   /** The next local state. */
   readonly to: number;
-  readonly effects: Effects;
+  readonly effects: StepEffects;
   /** Undefined for a crash between two steps, and for the first step of a process. */
   readonly trigger: Trigger | undefined;
   /** Whether the process crashes, during or instead of a step of its chart. */
@@ -52,13 +52,13 @@ interface Extra {
   readonly startsWith?: number;
 }
 
-const noSteps: readonly Step[] = [];
+const noSteps: readonly RoundStep[] = [];
 
 /** Numbers the local states of all processes together, and lists the steps from each. */
 export class LocalSteps {
   readonly stateSlots: StateSlots;
   readonly observations: EventData[] = [];
-  readonly noEffects: Effects;
+  readonly noEffects: StepEffects;
   /** The number of steps that were computed outside the engine's tables. */
   watchedCount = 0;
   /** Called with each step of a chart, for measuring the coverage. */
@@ -67,14 +67,14 @@ export class LocalSteps {
   readonly #numbers = new PairMap();
   readonly #tableLocals = new IntList();
   readonly #extraNumbers = new IntList();
-  readonly #effects = new Interner<string, Effects>();
-  readonly #effectsByList: Map<LocalStep['emissions'], Effects>[];
+  readonly #effects = new Interner<string, StepEffects>();
+  readonly #effectsByList: Map<LocalStep['emissions'], StepEffects>[];
   readonly #isCut: readonly boolean[];
 
   constructor(stateSlots: StateSlots) {
     const { model, processes } = stateSlots;
     this.stateSlots = stateSlots;
-    this.#effectsByList = processes.map(() => new Map<LocalStep['emissions'], Effects>());
+    this.#effectsByList = processes.map(() => new Map<LocalStep['emissions'], StepEffects>());
     this.#isCut = model.processes.map(
       (one) => cutsSteps(model, one) && canFail(model, 'crash', one),
     );
@@ -142,7 +142,7 @@ export class LocalSteps {
    * The steps that need no message. Every timer may fire, and no fault has a limit. A pause is no
    * step, because it only delays the process.
    */
-  ownSteps(local: number): readonly Step[] {
+  ownSteps(local: number): readonly RoundStep[] {
     if (this.isUnstarted(local)) return this.#firstSteps(local);
     if (this.isDown(local)) return this.#restarts(local);
     const table = this.#tableOf(local);
@@ -157,7 +157,7 @@ export class LocalSteps {
   }
 
   /** The steps that handle a message. None if the process ignores it. */
-  stepsOn(local: number, message: number): readonly Step[] {
+  stepsOn(local: number, message: number): readonly RoundStep[] {
     if (!this.receives(local)) return noSteps;
     return this.#stepsOn(local, this.stateSlots.messageTable.message(message).trigger);
   }
@@ -170,7 +170,11 @@ export class LocalSteps {
    * Like {@link stepsOn}, but the chart gets `copy` in place of the message, so that the caller can
    * see which fields it reads. A step that changes nothing isn't kept in the engine's tables.
    */
-  watchedStepsOn(local: number, message: number, copy: EventData): readonly Step[] | undefined {
+  watchedStepsOn(
+    local: number,
+    message: number,
+    copy: EventData,
+  ): readonly RoundStep[] | undefined {
     const state = this.stateOf(local);
     const step = this.#tableOf(local).stepper.watched(state, copy);
     this.watchedCount += 1;
@@ -183,7 +187,7 @@ export class LocalSteps {
     return [{ to: local, effects, trigger, isCrash: false }];
   }
 
-  #stepsOn(local: number, trigger: Trigger): readonly Step[] {
+  #stepsOn(local: number, trigger: Trigger): readonly RoundStep[] {
     const own = this.tableLocalOf(local);
     const { next, step } = this.#tableOf(local).take(own, trigger);
     this.onStep?.(local, trigger, step);
@@ -197,7 +201,7 @@ export class LocalSteps {
     return [...(isIdle ? [] : [whole]), ...this.#cuts(local, whole, step, disk)];
   }
 
-  #firstSteps(local: number): readonly Step[] {
+  #firstSteps(local: number): readonly RoundStep[] {
     const { process, startsWith } = this.#extraOf(local);
     const { next, step } = this.#tableOf(local).start(startsWith!);
     const to = this.#local(next, { process, spent: {} });
@@ -206,7 +210,7 @@ export class LocalSteps {
     return this.mayBeCut(local) ? [whole, ...this.#cuts(local, whole, step, emptyDisk)] : [whole];
   }
 
-  #restarts(local: number): readonly Step[] {
+  #restarts(local: number): readonly RoundStep[] {
     if (this.stateSlots.model.faults.crash?.restart !== true) return noSteps;
     const triggers = this.#canFail(local, 'amnesia') ? [restart, amnesia] : [restart];
     return triggers.flatMap((trigger) => this.#stepsOn(local, trigger));
@@ -216,7 +220,7 @@ export class LocalSteps {
    * The crashes within a step. Each sends all messages up to the next write of durable data, which
    * covers any subset of these messages, because a message need never arrive.
    */
-  #cuts(local: number, whole: Step, step: LocalStep, disk: Context): readonly Step[] {
+  #cuts(local: number, whole: RoundStep, step: LocalStep, disk: Context): readonly RoundStep[] {
     const table = this.#tableOf(local);
     const stages = stagesOf(step, disk, table.declaration);
     // After a step that changes nothing, a separate crash has the same result as the last stage.
@@ -246,13 +250,13 @@ export class LocalSteps {
     return this.#extraNumber({ process, spent, exceeded });
   }
 
-  #tabledEffects(process: number, { emissions }: LocalStep): Effects {
+  #tabledEffects(process: number, { emissions }: LocalStep): StepEffects {
     if (emissions.length === 0) return this.noEffects;
     const known = this.#effectsByList[process]!;
     return known.getOrInsertComputed(emissions, () => this.#effectsOf(process, emissions));
   }
 
-  #effectsOf(process: number, emissions: readonly Emission[]): Effects {
+  #effectsOf(process: number, emissions: readonly Emission[]): StepEffects {
     const { stateSlots } = this;
     const sends = emissions.flatMap(({ event }) =>
       'to' in event

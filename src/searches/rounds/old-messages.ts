@@ -5,7 +5,7 @@
  */
 import type { EventData } from '../../engine/system/action.ts';
 import { transportedCopy } from '../../protocol/values/copies.ts';
-import type { LocalSteps, Step } from './local-steps.ts';
+import type { LocalSteps, RoundStep } from './local-steps.ts';
 
 /** The old messages to one process. */
 export class OldMessages {
@@ -28,12 +28,16 @@ export class OldMessages {
   }
 
   /** Calls `visit` with each different step from a local state, and the type of its message. */
-  forEachStep(local: number, visit: (step: Step, type: string) => void): void {
+  forEachStep(local: number, visit: (step: RoundStep, type: string) => void): void {
     if (!this.#steps.receives(local)) return;
     for (const group of this.#groups.values()) this.#tryGroup(group, local, visit);
   }
 
-  #tryGroup(group: MessageGroup, local: number, visit: (step: Step, type: string) => void): void {
+  #tryGroup(
+    group: MessageGroup,
+    local: number,
+    visit: (step: RoundStep, type: string) => void,
+  ): void {
     const tried = new Set<WatchedMessage>();
     group.fieldsRead = 0;
     for (let fields = -1; fields !== group.fieldsRead;) {
@@ -78,20 +82,18 @@ class MessageGroup {
   }
 
   add(message: number, event: EventData): void {
-    let copy: EventData | undefined;
-    // The chart may change a nested object in place, so each step gets new ones.
+    // The chart may change or remember an object, so each step gets new ones.
     let values: unknown[] = [];
     const getterOf = (field: string, index: number) => () => {
       this.fieldsRead |= bitOf(index);
       return (values[index] ??= transportedCopy(event[field]));
     };
+    const getters = Object.fromEntries(
+      this.#fields.map((field, at) => [field, { enumerable: true, get: getterOf(field, at) }]),
+    );
     const freshCopy = () => {
       values = [];
-      const getters = () =>
-        this.#fields.map(
-          (field, at) => [field, { enumerable: true, get: getterOf(field, at) }] as const,
-        );
-      return (copy ??= Object.defineProperties({}, Object.fromEntries(getters())) as EventData);
+      return Object.defineProperties({}, getters) as EventData;
     };
     this.#messages.push({ message, event, freshCopy });
     this.#representatives.clear();

@@ -5,7 +5,7 @@
  */
 import { Random } from '../../base/random.ts';
 import { isObject, isRecord } from '../../protocol/records.ts';
-import type { LocalSteps, Step } from './local-steps.ts';
+import type { LocalSteps, RoundStep } from './local-steps.ts';
 
 /** For each role that has rounds, the keys that lead to the number in its context. */
 export type RoundFields = ReadonlyMap<string, readonly string[]>;
@@ -72,7 +72,7 @@ export function roundIn(context: unknown, path: readonly string[] | undefined): 
 }
 
 /** The steps of random runs without crashes, each with the local state before it. */
-function* sampledSteps(steps: LocalSteps): Generator<readonly [number, Step]> {
+function* sampledSteps(steps: LocalSteps): Generator<readonly [number, RoundStep]> {
   const random = new Random(1);
   const pick = <Item>(items: readonly Item[]) => items[random.next() % items.length];
   for (let run = 0; run < sample.runs; run += 1) {

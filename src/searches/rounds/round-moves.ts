@@ -5,15 +5,15 @@
  */
 import { IntList } from '../../engine/explore/int-list.ts';
 import { absent, PairMap } from '../../engine/explore/pair-map.ts';
-import type { Effects, Step } from './local-steps.ts';
+import type { StepEffects, RoundStep } from './local-steps.ts';
 import type { RoundSearch } from './round-search.ts';
 
 /** A step that may belong to several local states of a place. */
-export interface Move {
+export interface RoundMove {
   readonly id: number;
   /** The next local state. */
   readonly to: number;
-  readonly effects: Effects;
+  readonly effects: StepEffects;
   /** The sets that it adds: one to the inbox of each process, and then one of observations. */
   readonly adds: Int32Array;
   /** Whether the process crashes. It may also restart in the same move. */
@@ -30,7 +30,7 @@ const noMessage = -1;
 /** Computes and caches the moves of one round. */
 export class RoundMoves {
   readonly round: number;
-  readonly all: Move[] = [];
+  readonly all: RoundMove[] = [];
   /** The messages and observations of all moves so far. */
   readonly sent = new Set<number>();
   readonly observed = new Set<number>();
@@ -74,9 +74,9 @@ export class RoundMoves {
   }
 
   /** The moves in a list. */
-  movesIn(list: number): readonly Move[] {
+  movesIn(list: number): readonly RoundMove[] {
     const first = list + 1 + this.#search.steps.processCount;
-    const moves: Move[] = [];
+    const moves: RoundMove[] = [];
     for (let at = first; at < first + this.lists.at(list); at += 1)
       moves.push(this.all[this.lists.at(at)]!);
     return moves;
@@ -152,7 +152,7 @@ export class RoundMoves {
     }
   }
 
-  #add(found: Set<number>, from: number, step: Step): void {
+  #add(found: Set<number>, from: number, step: RoundStep): void {
     for (const { to, effects } of this.#search.shortcutsOf(from, step)) {
       const key = 2 * effects.id + Number(step.isCrash);
       if (this.#ids.get(to, key) === absent) {
@@ -164,9 +164,9 @@ export class RoundMoves {
     }
   }
 
-  readonly #added = new Map<Effects, Int32Array>();
+  readonly #added = new Map<StepEffects, Int32Array>();
 
-  #addedBy(effects: Effects): Int32Array {
+  #addedBy(effects: StepEffects): Int32Array {
     return this.#added.getOrInsertComputed(effects, () => {
       const { sets, steps, claims } = this.#search;
       const { messageTable, processes } = steps.stateSlots;

@@ -5,8 +5,8 @@
 import { IntList } from '../../engine/explore/int-list.ts';
 import { absent, PairMap } from '../../engine/explore/pair-map.ts';
 import type { Pausable } from '../../engine/explore/pausable.ts';
-import type { Step } from './local-steps.ts';
-import { awakePlace, RoundMoves, type Move } from './round-moves.ts';
+import type { RoundStep } from './local-steps.ts';
+import { awakePlace, RoundMoves, type RoundMove } from './round-moves.ts';
 import type { RoundSearch } from './round-search.ts';
 import { TupleTable } from './tuple-table.ts';
 
@@ -144,7 +144,7 @@ export class RoundNodes {
     const search = this.#search;
     const { reading } = search.claims;
     const places = new Int32Array(this.#width);
-    const stepsByPlace = new Map<number, readonly Step[]>();
+    const stepsByPlace = new Map<number, readonly RoundStep[]>();
     const stepsFrom = (place: number) => {
       const all = this.moves.membersOf(place).flatMap((local) => search.stepsOutFrom(local));
       const byKind = new Map(
@@ -165,7 +165,7 @@ export class RoundNodes {
     }
   }
 
-  #checkInvariants(node: number, places: Int32Array, last?: Step): void {
+  #checkInvariants(node: number, places: Int32Array, last?: RoundStep): void {
     const search = this.#search;
     if (search.isOutdated) return;
     const { claims, steps } = search;
@@ -181,7 +181,7 @@ export class RoundNodes {
       search.raise(name, { node, lastSteps: last === undefined ? [] : [last] });
   }
 
-  #checkPairs(node: number, observed: number, last: Move | Step): void {
+  #checkPairs(node: number, observed: number, last: RoundMove | RoundStep): void {
     if (this.#compatible.get(last.effects.id, observed) !== absent) return;
     const { claims, sets } = this.#search;
     const { observes } = last.effects;

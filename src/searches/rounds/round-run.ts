@@ -12,7 +12,7 @@ import { pathsTo } from './alarm-paths.ts';
 import { Claims } from './claims.ts';
 import { LocalBounds } from './local-bounds.ts';
 import { LocalSteps } from './local-steps.ts';
-import { RealRuns } from './real-run.ts';
+import { AlarmRuns } from './alarm-runs.ts';
 import { findRoundFields, roundIn, type RoundFields } from './round-fields.ts';
 import { RoundSearch, type RoundModel } from './round-search.ts';
 
@@ -49,6 +49,8 @@ export class RoundRun {
   /** Whether all rounds within the user's bounds are completed. */
   isComplete = false;
   isShortening = false;
+  /** Why the search has given up a property, as a clause. */
+  obstacle: string | undefined;
   /** The number of steps that shortening has replayed. */
   replayedCount = 0;
   readonly #options: RoundOptions;
@@ -86,7 +88,7 @@ export class RoundRun {
     } catch (error) {
       if (!(error instanceof FaultlineError)) throw error;
       // No real run may get to this error. If one does, another search reports it with a trace.
-      this.claims.open.clear();
+      this.#giveUp('a step that it has tried ends in an error');
       return false;
     }
   }
@@ -95,7 +97,7 @@ export class RoundRun {
     const { steps, claims } = this;
     const { processes } = steps.stateSlots.model;
     const fields = (this.fields = this.#options.fields ?? findRoundFields(steps));
-    if (fields.size === 0) claims.open.clear();
+    if (fields.size === 0) this.#giveUp('it has found no number that counts rounds');
     const rounds: number[] = [];
     const pathOf = (local: number) => fields.get(processes[steps.processOf(local)]!.role);
     const model: RoundModel = {
@@ -111,11 +113,17 @@ export class RoundRun {
       roundsMax: this.#options.roundsMax ?? Infinity,
       lasting: { messages: new Set(), observations: new Set() },
     };
+    const first = Math.max(...new Set(steps.starts().flat().map(model.roundOf)));
+    if (first > model.roundsMax) this.#giveUp(`a process already starts in round ${first}`);
     while (claims.open.size > 0 && !this.isComplete) {
       Object.assign(this.#earlier, this.effort);
       this.search = new RoundSearch(model);
       yield* this.#attempt(this.search, model);
     }
+  }
+
+  #giveUp(obstacle: string, names: Iterable<string> = [...this.claims.open]): void {
+    for (const name of names) if (this.claims.open.delete(name)) this.obstacle ??= obstacle;
   }
 
   *#attempt(search: RoundSearch, model: RoundModel): Pausable<void> {
@@ -132,10 +140,11 @@ export class RoundRun {
       }
       if (search.isOutdated) return;
       yield* this.#confirmAlarms(search, model);
-      for (const name of search.alarms.keys()) open.delete(name);
+      const max = search.current.moves.round;
+      const round = Number.isFinite(max) ? ` in round ${max}` : '';
+      this.#giveUp(`it can neither rule out nor show a violation${round}`, search.alarms.keys());
       if (open.size === 0 || search.isOutdated) return;
       this.claims.askAgain();
-      const max = search.current.moves.round;
       if (max > this.completed.max) this.completed = { max, count: search.rounds.length - 1 };
       yield;
     } while (yield* search.beginNextRound());
@@ -144,7 +153,7 @@ export class RoundRun {
 
   *#confirmAlarms(search: RoundSearch, model: RoundModel): Pausable<void> {
     for (const [name, alarms] of [...search.alarms]) {
-      const runs = new RealRuns(this.system, model, name);
+      const runs = new AlarmRuns(this.system, model, name);
       let pathCount = 0;
       for (const path of pathsTo(search, [...alarms])) {
         yield;

@@ -14,13 +14,13 @@ import type { Pausable } from '../../engine/explore/pausable.ts';
 import { Interner } from '../../engine/system/interner.ts';
 import type { Claims, LocalChange } from './claims.ts';
 import type { LocalBounds } from './local-bounds.ts';
-import type { LocalSteps, Step } from './local-steps.ts';
+import type { LocalSteps, RoundStep } from './local-steps.ts';
 import { NumberSets } from './number-sets.ts';
 import { OldMessages } from './old-messages.ts';
 import { RoundNodes } from './round-nodes.ts';
 
 /** A step by its result. Any local state of the process may take it. */
-export type Waypoint = Pick<Step, 'to' | 'effects'>;
+export type Waypoint = Pick<RoundStep, 'to' | 'effects'>;
 
 /** A sign that a property may be violated in a node of the current round. */
 export interface Alarm {
@@ -72,9 +72,9 @@ export class RoundSearch {
   readonly #oldObservations = new Set<number>();
   /** The rounds that some step is known to enter. */
   readonly #entered = new Set<number>();
-  readonly #ownSteps: (readonly Step[] | undefined)[] = [];
+  readonly #ownSteps: (readonly RoundStep[] | undefined)[] = [];
   /** For each local state, its known steps that leave the user's bounds. */
-  readonly #stepsOut = new Map<number, Step[]>();
+  readonly #stepsOut = new Map<number, RoundStep[]>();
   readonly #knownStepsOut = new PairMap();
 
   constructor(model: RoundModel) {
@@ -232,7 +232,7 @@ export class RoundSearch {
   }
 
   /** The steps from a local state that need no message, and stay within the user's bounds. */
-  ownStepsOf(local: number): readonly Step[] {
+  ownStepsOf(local: number): readonly RoundStep[] {
     const known = this.#ownSteps[local];
     if (known !== undefined) return known;
     this.claims.noteChange(local, local);
@@ -243,7 +243,7 @@ export class RoundSearch {
   }
 
   /** Whether a step stays within the user's bounds. If not, it is noted for the border's check. */
-  isInside(from: number, step: Step): boolean {
+  isInside(from: number, step: RoundStep): boolean {
     const { bounds, roundsMax } = this.#model;
     if (step.to === from) return true;
     if (!bounds.includes(step.to)) {
@@ -256,7 +256,7 @@ export class RoundSearch {
     return isEarlyEnough;
   }
 
-  #noteStepOut(from: number, step: Step): void {
+  #noteStepOut(from: number, step: RoundStep): void {
     const known = this.#stepsOut.getOrInsertComputed(from, () => []);
     const isNew = this.#knownStepsOut.get(from, step.to) === absent;
     this.#knownStepsOut.set(from, step.to, 0);
@@ -264,7 +264,7 @@ export class RoundSearch {
       known.push(step);
   }
 
-  stepsOutFrom(local: number): readonly Step[] {
+  stepsOutFrom(local: number): readonly RoundStep[] {
     return this.#stepsOut.get(local) ?? [];
   }
 
@@ -272,7 +272,7 @@ export class RoundSearch {
    * The moves that stand for a step. A crash and its restart become one move if the invariants see
    * no difference between the process while it is down and just after.
    */
-  shortcutsOf(from: number, step: Step): readonly Step[] {
+  shortcutsOf(from: number, step: RoundStep): readonly RoundStep[] {
     const { steps, claims } = this;
     claims.noteChange(from, step.to);
     if (!step.isCrash || steps.mayBeCut(from)) return [step];

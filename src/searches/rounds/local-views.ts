@@ -10,7 +10,7 @@ import { canFail } from '../../protocol/faults.ts';
 import type { LocalSteps } from './local-steps.ts';
 
 /** The views of local states, for the functions whose questions it has learned. */
-export class Reading {
+export class LocalViews {
   /** Rises whenever a new question splits a view. All views are then numbered anew. */
   version = 0;
   readonly #steps: LocalSteps;

@@ -20,7 +20,7 @@ import { traceAlong, type Trace } from '../../engine/verdict/trace.ts';
 import type { SafetyProperty } from '../../protocol/property.ts';
 import { compileConstraint } from '../walks/run-stepper.ts';
 import type { AlarmPath } from './alarm-paths.ts';
-import type { LocalSteps, Step } from './local-steps.ts';
+import type { LocalSteps, RoundStep } from './local-steps.ts';
 import type { RoundModel, Waypoint } from './round-search.ts';
 
 /** A process may try this many local states on its way to a waypoint. */
@@ -29,12 +29,12 @@ const detourStatesMax = 2000;
 /** A step of a run, with the message that it handles, if any. */
 interface Taken {
   readonly from: number;
-  readonly step: Step;
+  readonly step: RoundStep;
   readonly message: number | undefined;
 }
 
 /** Builds the runs that may violate one property. */
-export class RealRuns {
+export class AlarmRuns {
   readonly #system: System;
   readonly #model: RoundModel;
   readonly #check: Check;
@@ -150,7 +150,7 @@ class LooseRun {
     this.#apply(taken.step);
   }
 
-  #apply({ to, effects }: Step): void {
+  #apply({ to, effects }: RoundStep): void {
     this.#locals[this.#steps.processOf(to)] = to;
     for (const message of effects.sends) this.#sent.add(message);
     for (const observation of effects.observes) this.#observed.add(observation);
@@ -178,7 +178,7 @@ class LooseRun {
     const start = this.#locals[this.#steps.processOf(waypoint.to)]!;
     const { sends, observes } = waypoint.effects;
     if (start === waypoint.to && this.#addsNothing(waypoint) && observes.length === 0) return [];
-    const isThere = ({ to, effects }: Step) =>
+    const isThere = ({ to, effects }: RoundStep) =>
       to === waypoint.to &&
       sends.every((one) => this.#sent.has(one) || effects.sends.includes(one)) &&
       observes.every((one) => effects.observes.includes(one));
@@ -186,7 +186,7 @@ class LooseRun {
     return way ?? (start === waypoint.to ? [] : undefined);
   }
 
-  #firstWay(start: number, isThere: (step: Step) => boolean, mayCrash: boolean) {
+  #firstWay(start: number, isThere: (step: RoundStep) => boolean, mayCrash: boolean) {
     const ways = new Map<number, readonly Taken[]>([[start, []]]);
     for (const [local, way] of ways) {
       if (ways.size > detourStatesMax || !this.#bounds.includes(local)) continue;
