@@ -3,7 +3,7 @@ import type { EventObject } from 'xstate';
 import { FaultlineError, requireKind } from '../base/errors.ts';
 import { monitor, type Monitor, type MonitorNotes } from './monitor.ts';
 import { observer } from './observer.ts';
-import { valueSet } from './plain-data.ts';
+import { isAlike } from './plain-data.ts';
 
 /**
  * Declares that any two observations of a run are compatible, in whichever order they occur. List
@@ -42,7 +42,7 @@ export function pairwise<One extends EventObject, Other extends EventObject = On
   const rule = { says, types: both, areCompatible } as PairRule;
   const hear = ({ observed }: Memory, event: EventObject) =>
     ![...observed].some((earlier) => areInConflict(rule, earlier, event)) && {
-      observed: valueSet([...observed, event]),
+      observed: withObservation(observed, event),
     };
   const rules = Object.fromEntries(rule.types.map((type) => [type, hear]));
   const chart = observer<Memory>({ observed: new Set() }, rules);
@@ -84,6 +84,12 @@ function violates(rule: PairRule, one: EventObject, other: EventObject): boolean
 interface Memory {
   /** A Set, so that the order of the observations adds no states. */
   readonly observed: ReadonlySet<EventObject>;
+}
+
+/** Zones can follow this comparison, but not the texts that `valueSet` compares. */
+function withObservation(observed: Memory['observed'], event: EventObject): Memory['observed'] {
+  const all = [...observed];
+  return all.some((one) => isAlike(one, event)) ? observed : new Set([...all, event]);
 }
 
 function isExactType(type: unknown): boolean {

@@ -87,7 +87,7 @@ it("says in which sizes Raft's guarantees hold with a crash, and with five serve
   const found = await study(raft, { spec: 'raft', statesMax: 5, mutationStatesMax: 1, selection });
   const recorded = readRecorded(`${repositoryRoot}/specs/raft/results/results.json`);
   expect(promisesText(raft, { ...inOrder(raft, found, selection), recorded })).toMatch(
-    /no violation of these properties in size `large` \(.*`crashes=1`\) and `five` \(`servers=5`/,
+    /\(size `full`, recorded\)[^]*Up to 3 crashes[^]*no violation of these properties in size `five` \(`servers=5`/,
   );
 });
 

@@ -163,11 +163,21 @@ describe('A property of pairs', () => {
   });
 
   it('is violated by a log', async () => {
-    const observed = ['voter1', 'voter2'].map((process) =>
-      JSON.stringify({ process, kind: 'observed', event: { type: 'elected', term: 1 } }),
-    );
-    const { at } = scratchProject({ 'log.ndjson': `${observed.join('\n')}\n` });
-    const { code, stdout } = await faultline(['validate', file, at('log.ndjson')]);
+    const electing = (process: string) => [
+      { process, kind: 'timer', timer: 'election' },
+      { process: 'voter2', kind: 'started' },
+      { process: 'voter2', kind: 'received', message: { type: 'ask', term: 1, from: process } },
+      { process, kind: 'received', message: { type: 'yes', term: 1, from: 'voter2' } },
+      { process, kind: 'observed', event: { type: 'elected', term: 1 } },
+    ];
+    const events = ['voter1', 'voter3'].flatMap((process) => [
+      { process, kind: 'started' },
+      ...electing(process),
+    ]);
+    const { at } = scratchProject({
+      'log.ndjson': events.map((event) => `${JSON.stringify(event)}\n`).join(''),
+    });
+    const { code, stdout } = await faultline(['validate', at('log.ndjson'), '--spec', file]);
     expect([code, stdout]).toEqual([1, expect.stringContaining('oneLeader')]);
   });
 

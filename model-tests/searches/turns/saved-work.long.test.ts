@@ -107,11 +107,11 @@ describe('A search that is bound to lose', () => {
     expect(counts.findLast((count, at) => counts[at + 1]! < count)).toBeLessThan(15_000);
   });
 
-  it('gives way to the search without obsolete messages within a constraint', async () => {
+  it('gives way to the search by rounds within a constraint', async () => {
     const { searches = [], verdict } = await check(boundedStalePromise, fixed);
     expect(verdict).toBe('holds in bounds');
     expect(searches.flatMap(({ name, decided }) => (decided.length > 0 ? name : []))).toEqual([
-      'reduced',
+      'rounds',
     ]);
   });
 });
