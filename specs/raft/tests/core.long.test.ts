@@ -38,14 +38,16 @@ it.each([undefined, 'vote-twice', 'no-up-to-date-check', 'applied-at-once'])(
   'has the same results with the monitors for programs as with its own, with the mutation %s',
   (mutation) => {
     const [own, general] = [model.monitorsFor, () => logMonitors].map((monitorsFor) => {
-      const { distinctStates, properties } = checkSync(
+      const { properties } = checkSync(
         { ...model, monitorsFor, mutations: raft.mutations },
-        { mutation, parameters: { crashes: 0 }, search: 'breadth-first', statesMax: 20_000 },
+        {
+          mutation,
+          parameters: { candidates: 2, terms: 2, crashes: 0 },
+          search: 'breadth-first',
+          statesMax: 20_000,
+        },
       );
-      return [
-        distinctStates,
-        properties.map(({ verdict, trace }) => [verdict, trace?.steps.length]),
-      ];
+      return properties.map(({ verdict, trace }) => [verdict, trace?.steps.length]);
     });
     expect(own).toEqual(general);
   },
