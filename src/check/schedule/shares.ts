@@ -184,10 +184,14 @@ function shareOfRounds(search: ScheduledSearch): WorkShare | undefined {
   const { variant, id, status } = search;
   if (search.work < workIn(rowOf(id).trial!, variant)) return shares.trial;
   const { ownWork = 0 } = status;
-  const workBefore = search.fact('completed rounds')?.work ?? 0;
+  const { work: workBefore = 0, count = 0 } = search.fact('completed rounds') ?? {};
   const isWithin = (work: number) => ownWork < work + roundGrowthMax * workBefore;
   const isNeeded = (property: Property) => !showsWitness(property.kind);
   const suffices = !variant.hasOpen((one) => isNeeded(one) && !search.decides(one));
+  const hasRivals = variant.running.some((one) => one !== search && mayProve(one));
+  // A number whose first rise takes so long is probably no round, such as a logical clock.
+  if (count < 2 && hasRivals && !needsBound(variant))
+    return suffices && ownWork < workLimits.brief ? shares.full : shares.behind;
   if (suffices && isWithin(workLimits.look)) {
     const hasRival = variant.running.some(isHalfDone) || variant.check.fact('trend')?.isRising;
     return hasRival === true ? shares.full : shares.leading;
@@ -197,7 +201,7 @@ function shareOfRounds(search: ScheduledSearch): WorkShare | undefined {
     return isWithin(isAsked ? workLimits.prove : workLimits.attempt) ? shares.full : undefined;
   }
   if (hasOutlastedOthers(search)) return undefined;
-  const hasMoreHope = suffices || !variant.running.some((one) => one !== search && mayProve(one));
+  const hasMoreHope = suffices || !hasRivals;
   return hasMoreHope && isWithin(workLimits.offer) ? shares.full : shares.behind;
 }
 

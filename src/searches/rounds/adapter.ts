@@ -23,7 +23,7 @@ import {
   type SearchStatus,
   type SlicedSearch,
 } from '../sliced-search.ts';
-import { ownWorkOf, workOf } from '../work.ts';
+import { ownWorkOf, workOf, workOfTables } from '../work.ts';
 import { RoundCoverage } from './round-coverage.ts';
 import { RoundRun } from './round-run.ts';
 
@@ -66,6 +66,7 @@ export class RoundsSearch implements SlicedSearch {
     const hasMore = run.advance();
     const { expansions, moves } = run.effort;
     const counted =
+      workOfTables(run.system) +
       expansions * workPer.expansion +
       moves * workPer.move +
       run.claims.evaluationCount * workPer.evaluation +

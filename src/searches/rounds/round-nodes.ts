@@ -10,8 +10,8 @@ import { awakePlace, RoundMoves, type RoundMove } from './round-moves.ts';
 import type { RoundSearch } from './round-search.ts';
 import { TupleTable } from './tuple-table.ts';
 
-/** The search pauses after this many expansions, or after so many new local steps. */
-const perSlice = { expansions: 2000, localSteps: 300 };
+/** The search pauses after this many expansions, or so many new moves and results of invariants. */
+const perSlice = { expansions: 2000, computed: 300 };
 
 /** Finds all nodes of one round, and checks the invariants and the properties of pairs in them. */
 export class RoundNodes {
@@ -80,7 +80,7 @@ export class RoundNodes {
     const search = this.#search;
     const places = new Int32Array(this.#width);
     const sets = new Int32Array(this.#width + 1);
-    let moveCount = 0;
+    let computedBefore = 0;
     while (this.#queue.length > 0) {
       const queue = this.#queue.all;
       this.#queue = new IntList();
@@ -88,9 +88,10 @@ export class RoundNodes {
         this.table.cells[(node + 1) * this.table.rowLength - 1] = 0;
         this.#expand(node, this.table.read(node, places), this.table.read(node, sets, this.#width));
         search.expansionCount += 1;
-        const hasComputed = this.moves.all.length > moveCount + perSlice.localSteps;
+        const computed = this.moves.all.length + search.claims.evaluationCount;
+        const hasComputed = computed > computedBefore + perSlice.computed;
         if (!hasComputed && search.expansionCount % perSlice.expansions !== 0) continue;
-        moveCount = this.moves.all.length;
+        computedBefore = computed;
         yield;
         if (search.isOutdated) return;
       }
