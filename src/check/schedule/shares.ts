@@ -184,7 +184,7 @@ function shareOfRounds(search: ScheduledSearch): WorkShare | undefined {
   const { variant, id, status } = search;
   if (search.work < workIn(rowOf(id).trial!, variant)) return shares.trial;
   const { ownWork = 0 } = status;
-  const { work: workBefore = 0, count = 0 } = search.fact('completed rounds') ?? {};
+  const { work: workBefore, count } = search.fact('completed rounds') ?? { work: 0, count: 0 };
   const isWithin = (work: number) => ownWork < work + roundGrowthMax * workBefore;
   const isNeeded = (property: Property) => !showsWitness(property.kind);
   const suffices = !variant.hasOpen((one) => isNeeded(one) && !search.decides(one));
@@ -192,10 +192,8 @@ function shareOfRounds(search: ScheduledSearch): WorkShare | undefined {
   // A number whose first rise takes so long is probably no round, such as a logical clock.
   if (count < 2 && hasRivals && !needsBound(variant))
     return suffices && ownWork < workLimits.brief ? shares.full : shares.behind;
-  if (suffices && isWithin(workLimits.look)) {
-    const hasRival = variant.running.some(isHalfDone) || variant.check.fact('trend')?.isRising;
-    return hasRival === true ? shares.full : shares.leading;
-  }
+  if (suffices && isWithin(workLimits.look))
+    return hasOtherHope(variant) ? shares.full : shares.leading;
   if (needsBound(variant)) {
     const isAsked = variant.options.roundsMax !== undefined;
     return isWithin(isAsked ? workLimits.prove : workLimits.attempt) ? shares.full : undefined;
@@ -203,6 +201,11 @@ function shareOfRounds(search: ScheduledSearch): WorkShare | undefined {
   if (hasOutlastedOthers(search)) return undefined;
   const hasMoreHope = suffices || !hasRivals;
   return hasMoreHope && isWithin(workLimits.offer) ? shares.full : shares.behind;
+}
+
+/** Whether another prover is about to end, or random runs are about to show growth. */
+function hasOtherHope({ running, check }: Variant): boolean {
+  return running.some(isHalfDone) || check.fact('trend')?.isRising === true;
 }
 
 /** A search within a bound raises that bound as long as the next one is expected to fit its work. */
