@@ -27,6 +27,7 @@ type PendingWrite = Received<{ readonly type: 'pendingWrite'; readonly request: 
 /**
  * A session lists this many equal proposals. After a further one, its proposals can commit in any
  * order and any number of times, so that a client which retries forever has finitely many states.
+ * Writes that would then make the tree grow forever are all listed.
  */
 const copiesMax = 2;
 
@@ -77,7 +78,7 @@ const propose = assign(({ context, event: { request } }: Step<PendingWrite>) => 
   const { session } = request;
   const earlier = proposalsOf(context, session);
   const copies = earlier.filter((one) => JSON.stringify(one) === JSON.stringify(request));
-  const hasMany = copies.length === copiesMax;
+  const hasMany = copies.length >= copiesMax && !earlier.some((one) => mayGrow(context, one));
   const proposals = hasMany ? earlier : [...earlier, request];
   return replacingProposals(context, session, proposals, hasMany || repeats(context, session));
 });
@@ -105,6 +106,13 @@ const commit = enqueueActions<
 
 function proposalsOf({ sessions }: Tree, session: number): readonly Proposal[] {
   return sessions.find(({ id }) => id === session)?.proposals ?? [];
+}
+
+/** Whether repeating a write can make new nodes or versions without end. */
+function mayGrow(tree: Tree, write: Proposal): boolean {
+  return (write.type === 'multi' ? write.operations : [write]).some((one) =>
+    one.type === 'create' ? one.sequential === true : one.type === 'setData' && tree.hasVersions,
+  );
 }
 
 function repeats({ sessions }: Tree, session: number): boolean {

@@ -3,7 +3,7 @@ import type { EventObject } from 'xstate';
 import { FaultlineError, requireKind } from '../base/errors.ts';
 import { monitor, type Monitor, type MonitorNotes } from './monitor.ts';
 import { observer } from './observer.ts';
-import { isAlike } from './plain-data.ts';
+import { isObject } from './records.ts';
 
 /**
  * Declares that any two observations of a run are compatible, in whichever order they occur. List
@@ -86,10 +86,21 @@ interface Memory {
   readonly observed: ReadonlySet<EventObject>;
 }
 
-/** Zones can follow this comparison, but not the texts that `valueSet` compares. */
 function withObservation(observed: Memory['observed'], event: EventObject): Memory['observed'] {
   const all = [...observed];
-  return all.some((one) => isAlike(one, event)) ? observed : new Set([...all, event]);
+  return all.some((one) => isEqualJson(one, event)) ? observed : new Set([...all, event]);
+}
+
+/** It only uses `===`, which zones can follow even for a time. */
+function isEqualJson(one: unknown, other: unknown): boolean {
+  if (!isObject(one) || !isObject(other)) return one === other;
+  const fields = new Map<string, unknown>(Object.entries(other));
+  const own = Object.entries(one);
+  return (
+    Array.isArray(one) === Array.isArray(other) &&
+    own.length === fields.size &&
+    own.every(([key, value]) => fields.has(key) && isEqualJson(value, fields.get(key)))
+  );
 }
 
 function isExactType(type: unknown): boolean {

@@ -506,6 +506,18 @@ describe('A client of ZooKeeper gets connectionLoss', () => {
     expect(checkSync(protocol).verdict).toBe('holds');
   });
 
+  it('or loses three sequential nodes, with finitely many states', () => {
+    const queue = ask({ type: 'create', directory: '', name: 'job', sequential: true });
+    const protocol = withClient(
+      server,
+      chartOf({ creating: { entry: [queue, queue, queue] } }),
+      restartOf('server'),
+    );
+    expect(checkSync(protocol, { search: 'breadth-first', statesMax: 20_000 }).verdict).toBe(
+      'holds',
+    );
+  });
+
   it('or loses its write twice, and zones still prove it right', () => {
     const client = chartOf({
       creating: { entry: create, after: { 1000: 'repeating' } },

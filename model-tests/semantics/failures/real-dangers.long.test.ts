@@ -543,17 +543,24 @@ describe.each(['accurate', 'timed'] as const)('With %s timeouts, a session', (ti
     expect(await verdictOn(trusting(server, ['acquire'], ['poll']))).toBe('violated');
   });
 
-  it('lasts if its client is looked up by the name of the sender', async () => {
-    const states = {
-      busy: { on: { '*': 'free' } },
-      free: { on: { poll: { target: 'held', actions: note('holder') } } },
-      held,
-    };
-    const accounts = new Map<unknown, { process: string }>([['client', { process: 'client' }]]);
-    const ownerOf = ({ context }: Step) => [accounts.get(context.holder)!.process];
-    const protocol = trusting(serving(states, ownerOf), ['acquire'], ['hello', 'poll']);
-    expect(await verdictOn(protocol)).toBe('holds');
-  });
+  it.each(['a guard', 'awaits'])(
+    'of a queued ticket can expire if %s refuses strangers',
+    async (by) => {
+      const guard = ({ event }: Step) => by !== 'a guard' || event.from === 'client';
+      const states = {
+        busy: { on: { acquire: 'queued' } },
+        queued: {
+          after: { 1000: {} },
+          on: { poll: { guard, target: 'held', actions: note('waiter') } },
+        },
+        held,
+      };
+      const queues = new Map<unknown, string[]>([['client', ['client']]]);
+      const ownerOf = ({ context }: Step) => queues.get(context.waiter)!.slice(0, 1);
+      const protocol = trusting(serving(states, ownerOf), ['acquire'], ['poll']);
+      expect(await verdictOn(protocol)).toBe('violated');
+    },
+  );
 
   it('lasts if the request of the next life has brought the name of the client', async () => {
     const free = { on: { acquire: { target: 'held', actions: note('holder') } } };

@@ -71,27 +71,24 @@ export const standInName = '(another name)';
 
 /** Whether a session comes from a name in the message: with another name, the step starts another. */
 function followsName(step: RepeatableStep, { id, client }: SessionTimer, name: string): boolean {
-  const other = stateAfterRenaming(step, name);
-  if (other?.timers.length !== step.next.timers.length) return false;
-  if (!other.timers.some((timer) => timer.id === id)) return true;
+  const { server, before, next, message, take } = step;
+  const has = ({ timers }: LocalState, wanted: string) => timers.some((one) => one.id === wanted);
+  const patternOf = (timer: string) => awaitingName(server, timerName(server, timer));
   const awaitedIn = ({ snapshot, timers }: LocalState) =>
-    sessionsIn(step.server, { snapshot, timers: timers.filter((timer) => timer.id === id) });
-  const { length } = awaitedIn(step.next);
+    sessionsIn(server, { snapshot, timers: timers.filter((timer) => timer.id === id) });
   try {
+    const other = take({ kind: 'event', event: renamed(message, name) as TypedEvent }).next;
+    if (!has(other, id))
+      return other.timers.some(
+        (one) => patternOf(one.id) === patternOf(id) && !has(before, one.id) && !has(next, one.id),
+      );
     const awaited = awaitedIn(other);
-    return awaited.length === length && awaited.every((one) => one.client !== client);
+    return (
+      awaited.length === awaitedIn(next).length && awaited.every((one) => one.client !== client)
+    );
   } catch {
-    // `awaits` has looked the name up.
-    return true;
-  }
-}
-
-function stateAfterRenaming({ message, take }: RepeatableStep, name: string) {
-  try {
-    return take({ kind: 'event', event: renamed(message, name) as TypedEvent }).next;
-  } catch {
-    // The chart may only accept the names that it knows.
-    return undefined;
+    // The chart or `awaits` may only accept the names that it knows.
+    return false;
   }
 }
 
@@ -123,10 +120,11 @@ export function onlyRenews(step: StartingStep, session: SessionTimer, wasOrphan:
   return isMeant && hasSameData(step.before, step.next);
 }
 
-/** False for states with actors, which may hold requests. */
 function hasSameData(one: LocalState, other: LocalState): boolean {
   const dataOf = ({ snapshot }: LocalState): unknown => [snapshot.value, snapshot.context];
-  return (one.actors ?? other.actors) === undefined && isAlike(dataOf(one), dataOf(other));
+  // An actor may hold requests, too.
+  const hasActors = (one.actors ?? other.actors) !== undefined;
+  return hasActors ? one.key === other.key : isAlike(dataOf(one), dataOf(other));
 }
 
 /**

@@ -53,8 +53,11 @@ function fieldsText({ fields }: RoundsResult): string {
 /** The protocol's own word for its rounds, if all fields have the same. Otherwise, their names. */
 function nounOf(rounds: RoundsResult | undefined): string {
   if (rounds === undefined) return 'rounds';
-  const nouns = Object.values(rounds.fields).map((path) =>
-    /(?:term|ballot|epoch|view|round)$/i.exec(path)?.[0].toLowerCase(),
+  const nouns = Object.values(rounds.fields).map(
+    (path) =>
+      /\b(?:term|ballot|epoch|view|round)$/.exec(
+        path.replaceAll(/(?=[A-Z_])_?/g, ' ').toLowerCase(),
+      )?.[0],
   );
   const [first] = nouns;
   return first !== undefined && nouns.every((one) => one === first)
