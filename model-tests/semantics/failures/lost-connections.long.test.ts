@@ -471,18 +471,19 @@ describe('A client of ZooKeeper gets connectionLoss', () => {
   });
 
   it.each([
-    ['a one-way partition', { faults: { partition: { max: 1, shapes: ['oneWay'] } } }],
-    ['any number of losses', { network: { loss: { max: 'unbounded' } } }],
-  ])('or repeats its write on each report of %s, with finitely many states', (_, failures) => {
-    const again = { target: 'creating', reenter: true };
-    const client = chartOf({
-      creating: { entry: create, on: { connectionLoss: again, '*': 'done' } },
-    });
-    const protocol = withClient(server, client, failures as never);
-    expect(checkSync(protocol, { search: 'breadth-first', statesMax: 20_000 }).verdict).toBe(
-      'holds',
-    );
-  });
+    ['a one-way partition', parted({ max: 1, shapes: ['oneWay'] }), {}],
+    ['any number of losses', lossy, { loss: { max: 'unbounded' } } as const],
+  ])(
+    'or repeats its write on each report of %s, with finitely many states',
+    (_, under, network) => {
+      const again = { target: 'creating', reenter: true };
+      const client = chartOf({
+        creating: { entry: create, on: { connectionLoss: again, '*': 'done' } },
+      });
+      const options = { network, search: 'breadth-first', statesMax: 20_000 } as const;
+      expect(checkSync(under(client), options).verdict).toBe('holds');
+    },
+  );
 
   it.each([
     ['a crash', (client: object) => withClient(server, client, restartOf('server'))],
