@@ -50,7 +50,6 @@ const tables: Readonly<Record<string, PageTable>> = {
     rows: [
       'rounds: Raft, 4 terms, 1 entry',
       'rounds: the same, with the bug of figure 8',
-      'rounds: Raft, 4 terms, 2 entries',
       'rounds: election, 6 terms',
       'rounds: stale-promise, 6 ballots',
       'rounds: Kafka, 3 brokers, 5 epochs, 2 writes',

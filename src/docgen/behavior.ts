@@ -79,7 +79,7 @@ const calls: readonly (readonly [origin: RegExp, Layout])[] = [
   [/^(?:integer|boolean)$/, { 0: parameter }],
   [/^choice$/, { 1: parameter }],
   [/^propertiesFor\(\)\.deadlockFree$/, { 0: 'says', 1: notes }],
-  [/^(?:propertiesFor\(\)\.refines|linearizable)$/, { 0: 'says', 3: notes }],
+  [/^(?:propertiesFor\(\)\.refines|linearizable|pairwise)$/, { 0: 'says', 3: notes }],
   [/^(?:propertiesFor\(\)\.\w+|monitor)$/, { 0: 'says', 2: notes }],
   [/^(?:setup\(\)\.(?:extend\(\)\.)*)?createMachine$/, { 0: state }],
   [/^alterChart$/, { 1: state }],
