@@ -50,7 +50,7 @@ export function pairwise<One extends EventObject, Other extends EventObject = On
   return monitor(says, chart, notes);
 }
 
-/** The arguments of {@link pairwise}. @internal */
+/** The arguments of {@link pairwise}. */
 export interface PairRule {
   readonly says: string;
   readonly types: readonly [string, string];
