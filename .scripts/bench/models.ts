@@ -117,16 +117,16 @@ const inRounds = (name: string, factor: number, ...command: readonly string[]): 
   runsMax: 1,
 });
 
-/** The examples whose fixes declare a bound, with their exports in `designs/undeclared.js`. */
+/** The examples whose fixes declare a bound, with their ids in `designs/undeclared.js`. */
 const undeclared: Readonly<Record<string, string>> = {
   'growing/abp.ts': 'abp',
-  'growing/read-index.ts': 'readIndex',
-  'growing/selective-repeat.ts': 'selectiveRepeat',
-  'growing/stale-promise.ts': 'stalePromise',
+  'growing/read-index.ts': 'read-index',
+  'growing/selective-repeat.ts': 'selective-repeat',
+  'growing/stale-promise.ts': 'stale-promise',
   'growing/topup.ts': 'topup',
   'thresholds/counts.js#outbox': 'outbox',
   'thresholds/counts.js#snapshot': 'snapshot',
-  'thresholds/elections.js#old-term': 'oldTerm',
+  'thresholds/elections.js#old-term': 'old-term',
 };
 
 /**
