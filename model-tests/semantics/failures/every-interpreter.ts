@@ -1,10 +1,11 @@
 /**
  * Checks a protocol with each of the interpreters that implement the rules for ready-made servers.
  */
-import { checkSync, modelOf, program, type Protocol } from 'faultline';
+import { checkSync, modelOf, program, replayTrace, traceToJson, type Protocol } from 'faultline';
 import { expectNoViolation } from 'faultline/testing';
 import { expect } from 'vitest';
 import { ZoneRun } from '../../../src/searches/zones/zone-run.ts';
+import { withServerVersion } from '../../../src/traces/files/earlier-servers.ts';
 import { naiveSearch } from '../../compared-with/naive-checker/naive-search.ts';
 import { withDiagrams } from '../../searches/symbolic/comparison.ts';
 
@@ -38,4 +39,13 @@ export function amongPrograms(protocol: Protocol) {
     idle: program(() => ({})),
   });
   return expectNoViolation({ ...protocol, rolesFor }, { seed: 1, runs: 2000, stepsMax: 60 });
+}
+
+/** Version 8 of the rules has hidden the bug, and its counterexample has this many steps. */
+export async function expectHiddenBug(protocol: Protocol, stepCount: number) {
+  expect(checkSync(withServerVersion(protocol, 'beforeUncertainSessions')).verdict).toBe('holds');
+  expect(await verdictOn(protocol)).toBe('violated');
+  const [found] = checkSync(protocol, { search: 'breadth-first' }).properties;
+  const file = traceToJson(found!.trace!, { spec: protocol.id, property: found! });
+  expect.soft(replayTrace(protocol, file).steps).toHaveLength(stepCount);
 }

@@ -63,10 +63,13 @@ export function introduces(step: RepeatableStep, session: SessionTimer): boolean
     ...(!known.some((text) => text.includes(client)) && stored.includes(client) ? [client] : []),
   ];
   if (newNames.length === 0) return false;
-  return newNames.some((one) => followsName(step, session, one)) || remembersNothing(step);
+  return remembersNothing(step) || newNames.some((one) => followsName(step, session, one));
 }
 
-/** The name that replaces another in a message, to see what depends on that name. */
+/**
+ * The name that replaces another in a message, to see what depends on that name. The name of a real
+ * process wouldn't do, because the server may hold a request of that process, too.
+ */
 export const standInName = '(another name)';
 
 /** Whether a session comes from a name in the message: with another name, the step starts another. */
