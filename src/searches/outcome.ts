@@ -1,7 +1,7 @@
 /** What every search hands back when it ends. The check builds its result from these outcomes. */
 import type { SpecCoverage } from './exercised-parts.ts';
 import type { StateSlots } from '../engine/system/state-slots.ts';
-import type { PropertyResult, SearchResult } from '../engine/verdict/verdict.ts';
+import type { PropertyResult, RoundsResult, SearchResult } from '../engine/verdict/verdict.ts';
 import type { Ledger } from './ledger-entry.ts';
 import type { Growth } from './growth.ts';
 import type { SearchRun } from '../engine/verdict/search-run.ts';
@@ -119,6 +119,8 @@ export interface SearchReport {
   readonly refusal?: string;
   /** For the searches by covering and by rounds: why it has left some or all properties open. */
   readonly unsuited?: string;
+  /** For the search by rounds: the rounds that it has completed, even if it was stopped later. */
+  readonly completed?: RoundsResult;
 }
 
 /** The steps that a search has computed, and the properties that it has decided with them. */

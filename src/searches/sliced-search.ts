@@ -4,7 +4,7 @@
  */
 import type { StateSlots } from '../engine/system/state-slots.ts';
 import type { Trace } from '../engine/verdict/trace.ts';
-import type { CheckProgress } from '../engine/verdict/verdict.ts';
+import type { CheckProgress, RoundsResult } from '../engine/verdict/verdict.ts';
 import type { Model } from '../protocol/model.ts';
 import type { EarlyEnding, SearchOutcome, StoredRun } from './outcome.ts';
 import type { Ledger } from './ledger-entry.ts';
@@ -113,6 +113,8 @@ export interface SearchStatus {
   readonly hinderedBy?: string | undefined;
   /** Why the search can't prove some properties, as a clause for the result. */
   readonly unsuited?: string | undefined;
+  /** For the search by rounds: what it has covered so far. */
+  readonly completed?: RoundsResult | undefined;
 }
 
 /** A counterexample or witness that a search has found before its end. */

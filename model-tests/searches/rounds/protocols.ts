@@ -4,12 +4,14 @@ import { assign, emit, enqueueActions, setup } from 'xstate';
 
 interface Voter {
   readonly peers: readonly string[];
+  /** Whether the voter only remembers that it has voted, and not for which candidate. */
+  readonly isAnonymous: boolean;
   readonly term: number;
   readonly votedFor: string | null;
   readonly votes: readonly string[];
 }
 
-type Input = Pick<Voter, 'peers'> & { readonly recovered?: Partial<Voter> };
+type Input = Pick<Voter, 'peers' | 'isAnonymous'> & { readonly recovered?: Partial<Voter> };
 type Message = { readonly type: 'ask' | 'yes'; readonly term: number; readonly from: string };
 type Emitted = { readonly type: string; readonly term: number; readonly to?: string };
 export type Elected = { readonly type: 'elected'; readonly term: number; readonly from: string };
@@ -27,15 +29,16 @@ const voter = setup({
       enqueue.assign({ term: term + 1, votedFor: 'itself', votes: [] });
       for (const to of peers) enqueue.emit({ type: 'ask', term: term + 1, to });
     }),
-    vote: enqueueActions(({ event: { term, from }, enqueue }) => {
-      enqueue.assign({ term, votedFor: from, votes: [] });
+    vote: enqueueActions(({ context, event: { term, from }, enqueue }) => {
+      enqueue.assign({ term, votedFor: context.isAnonymous ? 'another' : from, votes: [] });
       enqueue.emit({ type: 'yes', term, to: from });
     }),
   },
 }).createMachine({
   id: 'voter',
-  context: ({ input: { peers, recovered } }) => ({
+  context: ({ input: { peers, isAnonymous, recovered } }) => ({
     peers,
+    isAnonymous,
     term: 0,
     votedFor: null,
     votes: [],
@@ -81,11 +84,18 @@ export const oneLeader = pairwise(
 /** Without `fixed`, a voter forgets in a crash its vote. */
 export const election = defineProtocol({
   id: 'election',
-  parameters: { fixed: boolean(), voters: integer({ min: 3, max: 5, default: 3 }) },
-  roles: ({ fixed, voters }) => ({
+  parameters: {
+    fixed: boolean(),
+    anonymous: boolean(),
+    voters: integer({ min: 3, max: 5, default: 3 }),
+  },
+  roles: ({ fixed, anonymous, voters }) => ({
     voter: role(voter, {
       count: voters,
-      input: ({ id }) => ({ peers: processIds('voter', voters).filter((one) => one !== id) }),
+      input: ({ id }) => ({
+        peers: processIds('voter', voters).filter((one) => one !== id),
+        isAnonymous: anonymous,
+      }),
       durable: fixed ? ['term', 'votedFor'] : ['term'],
       symmetric: true,
     }),

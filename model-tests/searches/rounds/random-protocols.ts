@@ -194,10 +194,10 @@ export function violatedFor(seed: number): ReadonlySet<string> {
 }
 
 /** What the search by rounds proves, and for which properties it has a counterexample. */
-export function byRounds(seed: number) {
+export function byRounds(seed: number, hasUnions = true) {
   const model = modelOf(randomProtocol(seed));
   const fields = new Map(model.processes.map(({ role: name }) => [name, ['round']]));
-  const run = new RoundRun(model, { fields });
+  const run = new RoundRun(model, { fields, hasUnions });
   // A few protocols are far larger than the others.
   while (run.advance() && run.effort.expansions < 30_000);
   return { proved: new Set(run.isComplete ? run.claims.open : []), found: run.traces };

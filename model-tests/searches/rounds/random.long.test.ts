@@ -35,6 +35,15 @@ describe('The search by rounds proves nothing that the plain search violates', (
     expect(counts.proved).toBeGreaterThan(samples);
     expect(counts.found).toBeGreaterThan(counts.violated / 3);
   });
+
+  it('in a search without unions', () => {
+    const seeds = features.flatMap((feature) => seedsWith(feature).slice(0, samples / 3));
+    const proofs = seeds.map((seed) => ({ seed, ...byRounds(seed, false) }));
+    expect(proofs.filter(({ seed, proved }) => !proved.isDisjointFrom(violatedFor(seed)))).toEqual(
+      [],
+    );
+    expect(proofs.filter(({ proved }) => proved.size > 0).length).toBeGreaterThan(samples);
+  });
 });
 
 describe('The comparison fails for a planted mistake', () => {

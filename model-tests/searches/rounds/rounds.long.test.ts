@@ -88,6 +88,30 @@ describe('The search by rounds', () => {
     expect([[...claims.open], traces.size]).toEqual([['oneLeader'], 0]);
   });
 
+  it('drops its unions if they join votes that exclude each other', () => {
+    const { claims, search } = finished(
+      election,
+      { parameters: { fixed: true, anonymous: true } },
+      4,
+    );
+    expect([[...claims.open], search!.hasUnions]).toEqual([['oneLeader'], false]);
+  });
+
+  it('reports the completed terms if the check is stopped', async () => {
+    const controller = new AbortController();
+    const { searches } = await check(raft, {
+      signal: controller.signal,
+      onProgress: ({ round = 0 }) => void (round > 2 && controller.abort()),
+    });
+    expect(searches!.find(({ name }) => name === 'rounds')!.completed).toMatchObject({ max: 2 });
+  });
+
+  it('says that its bound has no effect on a timed model', async () => {
+    const options = ['--size', 'real', '--rounds-max', '2', '--states-max', '100'];
+    const { code, stdout } = await faultline(['check', 'leader-lease', ...options]);
+    expect([code, onOneLine(stdout)]).toEqual([3, expect.stringContaining('only checks untimed')]);
+  });
+
   it("proves Raft's five guarantees for four terms", () => {
     const { verdict, rounds } = checkSync(raft);
     expect(verdict).toBe('holds in bounds');

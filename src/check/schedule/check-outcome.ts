@@ -32,6 +32,7 @@ import {
 import type { FoundRun, Ledger, NoRun } from '../../searches/ledger-entry.ts';
 import type { CheckOutcome } from '../result.ts';
 import { exercisedTransitions } from '../../searches/reached.ts';
+import { whyNoRounds } from '../../searches/rounds/scope.ts';
 import type { CheckState } from './check-state.ts';
 import { mayChooseBound } from './prospects.ts';
 import { exceedsCallersWork } from './shares.ts';
@@ -503,7 +504,8 @@ function searchesOf(check: CheckState, counted: Variant, { grounds }: Judged) {
   const isHelped = grounds.some(
     ({ from }) => from?.row.proves === 'nothing' || from?.name === 'budgets',
   );
-  if (standsAlone && !isApart && !isHelped) return {};
+  const refused = refusedRounds(check);
+  if (standsAlone && !isApart && !isHelped && refused.length === 0) return {};
   const climbs = check.searches.filter(
     ({ entries, name }) => name === 'climb' && entries.length > 0,
   );
@@ -514,7 +516,7 @@ function searchesOf(check: CheckState, counted: Variant, { grounds }: Judged) {
       statesInBudgets(check, name),
       ...named.map(({ status }) => status.states),
     );
-    const { refusal, status: { unsuited } = {} } = named.at(-1) ?? {};
+    const { refusal, status: { unsuited, completed } = {} } = named.at(-1) ?? {};
     const entries = grounds.map(({ entry }) => entry).filter(({ by }) => by === name);
     if (states === 0 && entries.length === 0 && (refusal ?? unsuited) === undefined) return [];
     return {
@@ -522,11 +524,19 @@ function searchesOf(check: CheckState, counted: Variant, { grounds }: Judged) {
       states,
       ...(unsuited !== undefined && { unsuited }),
       ...(refusal !== undefined && { refusal }),
+      ...(completed !== undefined && { completed }),
       decided: entries.map(({ property }) => property),
       maybeLonger: entries.filter(isMaybeLonger).map(({ property }) => property),
     };
   });
-  return { searches: reports };
+  return { searches: [...reports, ...refused] };
+}
+
+/** The report that the user's `roundsMax` has no effect on this model, if so. */
+function refusedRounds({ options, model }: CheckState): readonly SearchReport[] {
+  const unsuited = options.roundsMax === undefined ? undefined : whyNoRounds(model);
+  if (unsuited === undefined) return [];
+  return [{ name: 'rounds', states: 0, unsuited, decided: [], maybeLonger: [] }];
 }
 
 /**

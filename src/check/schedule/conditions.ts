@@ -10,12 +10,12 @@ import { SpecError } from '../../engine/verdict/trace.ts';
 import type { Model } from '../../protocol/model.ts';
 import { isLiveness } from '../../protocol/property.ts';
 import type { CompletedBudgets } from '../../searches/model-facts.ts';
-import { suitsRounds } from '../../searches/rounds/scope.ts';
+import { whyNoRounds } from '../../searches/rounds/scope.ts';
 import { isZoneProperty } from '../../searches/zones/scope.ts';
 import { hasManyTicks } from '../ledger.ts';
 import { missesMoments } from '../outcome-entries.ts';
 import type { CheckState } from './check-state.ts';
-import { hasUnboundedCopies, workAtEnd, workToDepth } from './estimates.ts';
+import { decidesAllOpen, hasUnboundedCopies, workAtEnd, workToDepth } from './estimates.ts';
 import {
   growthIn,
   hasManyRounds,
@@ -40,7 +40,7 @@ const conditions = {
   'processes send messages': ({ model, first }) =>
     model.processes.length > 1 || !first!.knows('no messages'),
   'untimed processes of your own send messages': ({ model, first }) =>
-    suitsRounds(model) && first!.work > 0 && !first!.knows('no messages'),
+    whyNoRounds(model) === undefined && first!.work > 0 && !first!.knows('no messages'),
   'one message can block another': ({ model }) => whyMessagesHinder(model) !== undefined,
   'obsolete messages hold nothing up': ({ model }) => whyModelNotices(model) === undefined,
   'ignored messages are errors': ({ options }) => options.ignored === 'error',
@@ -102,6 +102,9 @@ const conditions = {
     !check.primary.isOver &&
     !check.knows('likely growth') &&
     check.settings.prefersZones !== true,
+  'a search within your `roundsMax` may finish': ({ check: { options, primary } }) =>
+    options.roundsMax !== undefined &&
+    primary.running.some((search) => search.row.stores === 'rounds' && decidesAllOpen(search)),
   'all states in ticks are visited, and zones can prove nothing': ({ check }) =>
     check.hasAllStates && check.knows('no proof by zones'),
   'zones have decided the model with a lower budget': ({ check }) =>

@@ -134,6 +134,7 @@ export const searchTable = {
         ['a delay fits no tick', 'promising'],
         ['a delay has far too many ticks', 'offer'],
         ['a search in ticks may finish', 'trial'],
+        ['a search within your `roundsMax` may finish', 'trial'],
       ],
       usually: 'attempt',
     },

@@ -33,7 +33,7 @@ import { largestLines } from './profile-text.ts';
 import { costlyText, exactStates } from './symbolic-text.ts';
 import { noProofText } from './scope-text.ts';
 import { longerTraceTexts } from './turns-text.ts';
-import { missedRoundsText, roundFieldsText } from './rounds-text.ts';
+import { roundsTexts } from './rounds-text.ts';
 import { counted, durationText, glyphsFor, hang, onOneLine, wrap } from '../text-layout.ts';
 
 /** What a summary needs besides the result. */
@@ -370,9 +370,7 @@ function endLines(
   const warnings = [unusedText(result), costlyText(result.symbolic)].filter(
     (one) => one !== undefined,
   );
-  const methods = [obsoleteText(result), roundFieldsText(result), missedRoundsText(result)].filter(
-    (one) => one !== undefined,
-  );
+  const methods = [obsoleteText(result), ...roundsTexts(result)].filter((one) => one !== undefined);
   return [
     ...largestLines(result, columns).map(palette.warn),
     ...growthLines(result, columns).map(palette.warn),

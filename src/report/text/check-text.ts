@@ -8,7 +8,7 @@ import type { Explained, ExplainedCheck } from '../../check/explain.ts';
 import type { Livelock, PropertyResult } from '../../engine/verdict/verdict.ts';
 import { conditionText, doubtLines, doubtsOf, withVacuityText, wordDoubts } from './doubts.ts';
 import { countsZones, provedText, zoneTexts } from './zones-text.ts';
-import { countsNodes, missedRoundsText, roundFieldsText, roundsParts } from './rounds-text.ts';
+import { countsNodes, roundsTexts, roundsParts } from './rounds-text.ts';
 import { commonScope, noProofText, scopeText } from './scope-text.ts';
 import { copiesText, coveredText, coveringEndingText } from './covering-text.ts';
 import {
@@ -262,9 +262,7 @@ function countLines(result: ExplainedCheck, { columns, palette, seconds }: Check
     ...(order === undefined ? [] : wrap(order, columns).map(palette.dim)),
     ...(obsolete === undefined ? [] : wrap(obsolete, columns).map(palette.dim)),
     ...(aging === undefined ? [] : wrap(aging, columns).map(palette.dim)),
-    ...[roundFieldsText(result) ?? [], missedRoundsText(result) ?? []]
-      .flat()
-      .flatMap((sentence) => wrap(sentence, columns)),
+    ...roundsTexts(result).flatMap((sentence) => wrap(sentence, columns)),
     ...zoneTexts(result).flatMap((sentence) => wrap(sentence, columns)),
     ...turnLines(result, { columns, palette }),
     ...(unsuited === undefined ? [] : wrap(unsuited, columns).map(palette.dim)),

@@ -33,15 +33,30 @@ export function roundsParts({ rounds, properties }: InRounds, max?: number): rea
   ];
 }
 
-/** The sentence that names the fields which the search has taken for rounds. */
-export function roundFieldsText({ rounds }: Pick<InRounds, 'rounds'>): string | undefined {
-  return rounds && `The search went round by round, by ${fieldsText(rounds)}.`;
+/** The sentences about what the search by rounds has done, and what it couldn't do. */
+export function roundsTexts(result: ExplainedCheck): readonly string[] {
+  const { rounds } = result;
+  const done = rounds
+    ? `The search went round by round, by ${fieldsText(rounds)}.`
+    : completedText(result);
+  return [done, missedRoundsText(result)].filter((one) => one !== undefined);
+}
+
+/** The sentence on the rounds that were completed before the check was stopped. */
+function completedText({ searches, verdict }: ExplainedCheck): string | undefined {
+  const { completed } = searches?.find(({ name }) => name === 'rounds') ?? {};
+  if (completed === undefined || completed.max === 0 || verdict !== 'unknown') return undefined;
+  const bound = `${nounOf(completed)} up to ${grouped(completed.max)}`;
+  return `For ${bound}, the search by rounds has found no violation of ${onOneLine(completed.proved.join(', '))}.`;
 }
 
 /** The sentence that says why `roundsMax` hasn't ended a check. */
-export function missedRoundsText({ searches, verdict }: ExplainedCheck): string | undefined {
-  const why = searches?.find(({ name }) => name === 'rounds')?.unsuited;
-  if (why === undefined || verdict !== 'unknown') return undefined;
+function missedRoundsText({ searches, properties, verdict }: ExplainedCheck): string | undefined {
+  const { unsuited: why, completed } = searches?.find(({ name }) => name === 'rounds') ?? {};
+  const isLeftOut = properties.some(
+    (one) => one.verdict === 'unknown' && completed?.proved.includes(one.name) !== true,
+  );
+  if (why === undefined || verdict !== 'unknown' || !isLeftOut) return undefined;
   return `roundsMax only limits the search by rounds, and ${why}. For the other searches, limit the rounds with a constraint.`;
 }
 

@@ -94,6 +94,7 @@ export class RoundsSearch implements SlicedSearch {
       hasFinding: run.isShortening,
       limit: this.#isFull ? 'bytesMax' : undefined,
       givenUp,
+      completed: run.completed.count > 0 && open.size > 0 ? this.#result() : undefined,
     };
   }
 

@@ -103,7 +103,7 @@ function forEachMove(
   for (const [process, place] of places.entries()) {
     for (const move of round.moves.movesIn(round.moves.listOf(place, sets[process]!))) {
       places[process] = awakePlace(move.to);
-      const target = round.table.find(places);
+      const target = round.find(places, sets, move.adds);
       if (target >= 0) visit(move, target);
     }
     places[process] = place;

@@ -1,6 +1,7 @@
 /**
  * The nodes of one round. A node has a place for each process, and the union of the messages and
- * observations of all paths to it. It is expanded again whenever these sets grow.
+ * observations of all paths to it. It is expanded again whenever these sets grow. In a search
+ * without unions, paths with different sets lead to different nodes.
  */
 import { IntList } from '../../engine/explore/int-list.ts';
 import { absent, PairMap } from '../../engine/explore/pair-map.ts';
@@ -16,7 +17,7 @@ const perSlice = { expansions: 2000, computed: 300 };
 /** Finds all nodes of one round, and checks the invariants and the properties of pairs in them. */
 export class RoundNodes {
   readonly moves: RoundMoves;
-  /** The places of each node, then its inboxes and its observations, then whether it is queued. */
+  /** The key of each node, then its inboxes and its observations, then whether it is queued. */
   readonly table: TupleTable;
   /** Once the round has ended: for each node, the node in which the next round begins. */
   readonly exits = new IntList();
@@ -24,6 +25,8 @@ export class RoundNodes {
   expandedCount = 0;
   readonly #search: RoundSearch;
   readonly #width: number;
+  /** Room for a node's key: its places, and without unions also the sets with which it is reached. */
+  readonly #key: Int32Array;
   #queue = new IntList();
   /** The view of each place, plus one. */
   readonly #views = new IntList();
@@ -35,7 +38,8 @@ export class RoundNodes {
     this.#search = search;
     this.#width = search.steps.processCount;
     this.moves = new RoundMoves(search, round, classes);
-    this.table = new TupleTable(this.#width, this.#width + 2);
+    this.#key = new Int32Array(search.hasUnions ? this.#width : 2 * this.#width + 1);
+    this.table = new TupleTable(this.#key.length, this.#width + 2);
     this.#viewTuple = new Int32Array(this.#width);
   }
 
@@ -49,7 +53,20 @@ export class RoundNodes {
 
   /** The inbox of each process, and then the observations. */
   setsOf(node: number): Int32Array {
-    return this.table.read(node, new Int32Array(this.#width + 1), this.#width);
+    return this.table.read(node, new Int32Array(this.#width + 1), this.#key.length);
+  }
+
+  /** The node to which {@link reach} would lead, or -1 if there is none yet. */
+  find(places: Int32Array, sets: Int32Array, adds: Int32Array): number {
+    return this.table.find(this.#keyOf(places, sets, adds));
+  }
+
+  #keyOf(places: Int32Array, sets: Int32Array, adds: Int32Array): Int32Array {
+    if (this.#search.hasUnions) return places;
+    this.#key.set(places);
+    for (let at = 0; at < sets.length; at += 1)
+      this.#key[this.#width + at] = this.#search.sets.union(sets[at]!, adds[at]!);
+    return this.#key;
   }
 
   /** Adds the unions of `sets` and `adds` to the node with these places, and returns that node. */
@@ -57,9 +74,9 @@ export class RoundNodes {
     const { table } = this;
     const numberSets = this.#search.sets;
     const known = table.count;
-    const node = table.add(places);
+    const node = table.add(this.#keyOf(places, sets, adds));
     const { cells } = table;
-    const first = node * table.rowLength + this.#width;
+    const first = node * table.rowLength + this.#key.length;
     let hasGrown = node === known;
     for (let at = 0; at < sets.length; at += 1) {
       const before = cells[first + at]!;
@@ -86,7 +103,8 @@ export class RoundNodes {
       this.#queue = new IntList();
       for (const node of queue) {
         this.table.cells[(node + 1) * this.table.rowLength - 1] = 0;
-        this.#expand(node, this.table.read(node, places), this.table.read(node, sets, this.#width));
+        this.table.read(node, sets, this.#key.length);
+        this.#expand(node, this.table.read(node, places), sets);
         search.expansionCount += 1;
         const computed = this.moves.all.length + search.claims.evaluationCount;
         const hasComputed = computed > computedBefore + perSlice.computed;
@@ -120,7 +138,7 @@ export class RoundNodes {
     const width = this.#width;
     this.expandedCount = Math.max(this.expandedCount, node + 1);
     this.saturate(places, sets);
-    this.table.cells.set(sets, node * this.table.rowLength + width);
+    this.table.cells.set(sets, node * this.table.rowLength + this.#key.length);
     for (let process = 0; process < width; process += 1) {
       const place = places[process]!;
       const list = moves.listOf(place, sets[process]!);

@@ -22,6 +22,8 @@ export interface RoundOptions {
   readonly roundsMax?: number | undefined;
   /** The fields that count rounds. By default, the search finds them. */
   readonly fields?: RoundFields;
+  /** Whether to begin with unions. By default, the search only drops them after a false alarm. */
+  readonly hasUnions?: boolean;
 }
 
 /** The rounds in which no open property has an alarm. */
@@ -35,7 +37,7 @@ interface Completed {
 /** How many paths to the alarms of a property are tried at a time. */
 const pathsMax = 20;
 
-/** Decides properties round by round, in slices. The model must pass `suitsRounds`. */
+/** Decides properties round by round, in slices. See `whyNoRounds` for the models that it can check. */
 export class RoundRun {
   readonly system: System;
   readonly steps: LocalSteps;
@@ -56,9 +58,11 @@ export class RoundRun {
   readonly #options: RoundOptions;
   readonly #earlier = { expansions: 0, moves: 0 };
   readonly #work: Pausable<void>;
+  #hasUnions: boolean;
 
   constructor(model: Model, options: RoundOptions = {}) {
     this.#options = options;
+    this.#hasUnions = options.hasUnions ?? true;
     this.system = new System(model);
     const { stateSlots } = this.system;
     // Without a channel, nothing would record that a property reads the messages in flight.
@@ -117,7 +121,7 @@ export class RoundRun {
     if (first > model.roundsMax) this.#giveUp(`a process already starts in round ${first}`);
     while (claims.open.size > 0 && !this.isComplete) {
       Object.assign(this.#earlier, this.effort);
-      this.search = new RoundSearch(model);
+      this.search = new RoundSearch(model, this.#hasUnions);
       yield* this.#attempt(this.search, model);
     }
   }
@@ -139,11 +143,15 @@ export class RoundRun {
         confirmAt = 2 * search.expansionCount;
       }
       if (search.isOutdated) return;
-      yield* this.#confirmAlarms(search, model);
+      const pathless = yield* this.#confirmAlarms(search, model);
+      // An alarm to which no single path leads may come from the unions.
+      const retried = search.hasUnions ? pathless : [];
+      this.#hasUnions &&= retried.length === 0;
       const max = search.current.moves.round;
       const round = Number.isFinite(max) ? ` in round ${max}` : '';
-      this.#giveUp(`it can neither rule out nor show a violation${round}`, search.alarms.keys());
-      if (open.size === 0 || search.isOutdated) return;
+      const lost = [...search.alarms.keys()].filter((name) => !retried.includes(name));
+      this.#giveUp(`it can neither rule out nor show a violation${round}`, lost);
+      if (open.size === 0 || search.isOutdated || retried.length > 0) return;
       this.claims.askAgain();
       if (max > this.completed.max) this.completed = { max, count: search.rounds.length - 1 };
       yield;
@@ -151,7 +159,9 @@ export class RoundRun {
     this.isComplete = true;
   }
 
-  *#confirmAlarms(search: RoundSearch, model: RoundModel): Pausable<void> {
+  /** Looks for a run to each property's alarms. Returns the properties for which it found no path. */
+  *#confirmAlarms(search: RoundSearch, model: RoundModel): Pausable<readonly string[]> {
+    const pathless: string[] = [];
     for (const [name, alarms] of [...search.alarms]) {
       const runs = new AlarmRuns(this.system, model, name);
       let pathCount = 0;
@@ -162,9 +172,12 @@ export class RoundRun {
           yield* this.#addTrace(name, trace);
           search.alarms.delete(name);
         }
-        if (trace !== undefined || (path !== undefined && (pathCount += 1) === pathsMax)) break;
+        if (path !== undefined) pathCount += 1;
+        if (trace !== undefined || pathCount === pathsMax) break;
       }
+      if (pathCount === 0) pathless.push(name);
     }
+    return pathless;
   }
 
   *#addTrace(name: string, found: Trace): Pausable<void> {

@@ -56,6 +56,8 @@ export class RoundSearch {
   readonly steps: LocalSteps;
   readonly claims: Claims;
   readonly roundOf: RoundModel['roundOf'];
+  /** Whether all paths to the same places share one node. That is much faster, but less precise. */
+  readonly hasUnions: boolean;
   readonly sets = new NumberSets();
   /** The rounds so far. The first has the steps that precede all numbered rounds. */
   readonly rounds: RoundNodes[] = [];
@@ -77,7 +79,8 @@ export class RoundSearch {
   readonly #stepsOut = new Map<number, RoundStep[]>();
   readonly #knownStepsOut = new PairMap();
 
-  constructor(model: RoundModel) {
+  constructor(model: RoundModel, hasUnions: boolean) {
+    this.hasUnions = hasUnions;
     this.#model = model;
     this.steps = model.steps;
     this.claims = model.claims;
