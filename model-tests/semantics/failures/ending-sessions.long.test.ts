@@ -3,7 +3,7 @@ import { checkSync, defineProtocol, role, send, type Protocol, type Time } from 
 import { etcd } from 'faultline/specs/etcd';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine } from 'xstate';
-import type { Role } from '#faultline/internal';
+import type { EventData, Role } from '#faultline/internal';
 import { withServerVersion } from '../../../src/traces/files/earlier-servers.ts';
 import { amongPrograms, expectHiddenBug, verdictOfZones, verdictOn } from './every-interpreter.ts';
 import { restartOf, twoLives, withClient } from './restarting-clients.ts';
