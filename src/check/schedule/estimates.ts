@@ -20,6 +20,8 @@ const plainStatesMax = 50_000_000;
 const symbolicLeadFactor = 8;
 /** The symbolic search gets a longer trial if it finds this many times the states for its work. */
 const symbolicTrialFactor = 2;
+/** A symbolic search that has all states stays ahead for this fraction of the plain search's work. */
+const symbolicFraction = 0.25;
 /**
  * In a finite model, a covering search that has done more than `workLimits.promising` is only favored
  * while its work is less than this fraction of all work on its variant.
@@ -46,9 +48,10 @@ export function isAhead(search: ScheduledSearch): boolean {
   const symbolic = running.find(
     (one) => one.row.stores === 'sets of states' && decidesAllOpen(one),
   );
-  // If the symbolic search has found all states, it only has to decide the properties, so it alone
-  // counts as likely to give the result.
-  if (symbolic?.status.hasVerdicts === true) return search === symbolic;
+  // If the symbolic search has found all states, it only has to decide the properties. That is
+  // usually quick, but can cost more than the whole plain search if they read most of a state.
+  if (symbolic?.status.hasVerdicts === true)
+    return search === (isPlainCheaper(symbolic) ? variant.first : symbolic);
   // If there are too many messages in flight to store each copy, only the covering or the bounded
   // search is likely to give the result.
   if (favorsCovering(variant)) return row.stores === 'any number of copies';
@@ -60,8 +63,28 @@ export function isAhead(search: ScheduledSearch): boolean {
   // deepest search that merges states, as by symmetry, also counts as ahead: each of its states
   // stands for an unknown number of others, so its speed can't be compared.
   if (symbolic !== undefined && leadsBy(symbolicLeadFactor, symbolic))
-    return search === symbolic || (search === deepest && deepest !== variant.first);
+    return search === symbolic || (search === deepest && mergesStates(search));
   return search === (deepest ?? symbolic ?? search);
+}
+
+/**
+ * Whether the plain search should finish the work of a symbolic search that has found all states.
+ * Their number shows how much the plain search needs.
+ */
+function isPlainCheaper({ status, work, variant: { first } }: ScheduledSearch): boolean {
+  const plainWork = (first!.work * status.states) / first!.status.states;
+  const mayFinish = first!.state === 'running' && plainWork < workLimits.promising;
+  return mayFinish && work > symbolicFraction * plainWork;
+}
+
+/**
+ * Whether a state of a breadth-first search stands for many. The plain search only drops the
+ * messages that roles declare obsolete, which may save little, so that counts for one attempt.
+ */
+function mergesStates(search: ScheduledSearch): boolean {
+  const { first, model } = search.variant;
+  const dropsMessages = model.processes.some(({ obsolete }) => obsolete !== undefined);
+  return search !== first || (dropsMessages && search.work < workLimits.attempt);
 }
 
 /** Whether a search can decide all the properties that its variant has yet to decide. */
