@@ -1,9 +1,13 @@
-/** The texts of a slide, by scene, and the texts that overlap each other or leave the slide. */
-export function slideTexts(svg: string) {
+/**
+ * The texts of a slide, by scene, and the texts that overlap each other or leave the slide.
+ *
+ * @param margin - The distance that texts must keep from the right edge.
+ */
+export function slideTexts(svg: string, margin = 0) {
   const texts = textsIn(svg);
   const collisions = texts.filter(
     (one) =>
-      one.x + one.width > 1280 ||
+      one.x + one.width > 1280 - margin ||
       one.y + one.height > 720 ||
       texts.some((other) => other !== one && overlaps(one, other)),
   );

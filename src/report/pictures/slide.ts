@@ -1,7 +1,8 @@
-import { wrapped, type Face } from './geometry.ts';
+import { wrap } from '../text-layout.ts';
+import type { Face } from './geometry.ts';
 import { networkPicture } from './network/network-drawing.ts';
 import type { DrawingArea } from './network/network-layout.ts';
-import { textAt } from './network/pieces.ts';
+import { spanOf, textAt } from './network/pieces.ts';
 import { element, pictureText, type Picture } from './svg.ts';
 
 /** The words of a slide. */
@@ -31,7 +32,7 @@ export function slideOf(
   const scale = draw === undefined ? 1.6 : 1;
   let y = draw === undefined ? 220 : 22;
   const lines = (text: string, x: number, face: Face, kind?: string) =>
-    wrapped(text, size.width - margin - x, face).map((line) => {
+    wrap(text, size.width - margin - x, (part) => spanOf(part, face)).map((line) => {
       y += face.size * 1.35;
       return textAt(line, { x, y: y - face.size / 2 }, face, kind);
     });
