@@ -3,7 +3,7 @@ import { slideMessages, slideTexts } from '../../support/slide-texts.ts';
 import { scratchProject } from './support/scratch-project.ts';
 
 /** A protocol without looks, in which two withdrawals overdraw an account. */
-const bank = (scenes: readonly (readonly string[])[], violates = 'covered') => `
+const bank = (scenes: readonly (readonly string[])[], violates = 'covered', looks = '{}') => `
 import { assign, createMachine } from 'xstate';
 import { defineProtocol, role } from 'faultline';
 const add = (amount) => ({
@@ -13,6 +13,7 @@ const add = (amount) => ({
 const chart = createMachine({ context: { balance: 1, moves: 0 }, on: { take: add(-1), pay: add(1) } });
 export const bank = defineProtocol({
   id: 'bank',
+  looks: ${looks},
   roles: () => ({ account: role(chart, { stimuli: ['take', 'pay'] }) }),
   properties: ({ invariant }) => ({
     covered: invariant('no debts', (view) => view.process('account').context.balance >= 0),
@@ -92,7 +93,14 @@ describe('a textbook run for a mutation', () => {
 });
 
 describe("a textbook run of the user's own", () => {
+  const clock = '{ account: ({ context }) => ({ clock: [context.moves] }) }';
   const project = scratchProject({
+    'clock.js': bank([['take'], ['take']], 'covered', clock),
+    'crowded.js': bank(
+      [Array<string>(6).fill('pay'), Array<string>(8).fill('take')],
+      'covered',
+      clock,
+    ),
     'fits.js': bank([['pay'], ['take', 'take'], ['take']]),
     'long.js': bank([...Array<string[]>(8).fill(['pay']), ...Array<string[]>(10).fill(['take'])]),
     'further.js': bank([['take', 'take'], ['take']]),
@@ -124,6 +132,15 @@ describe("a textbook run of the user's own", () => {
     expect((await project.run('replay', 'bank.covered.json', '--format', 'svg')).stdout).toBe(
       stdout,
     );
+  });
+
+  it.each([
+    ['clock.js', 'storyboard-clocks', 2],
+    ['crowded.js', 'storyboard', 0],
+  ])('has a dot for each event with a clock, if they fit: %s', async (file, kind, dots) => {
+    const { stdout } = await draw(file);
+    expect(stdout).toContain(`class="faultline-${kind}"`);
+    expect(stdout.split('class="dot"').length - 1).toBe(dots);
   });
 
   it('names the step of the violation if it goes on after that', async () => {

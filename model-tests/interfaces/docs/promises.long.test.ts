@@ -152,7 +152,7 @@ it.each([
 
 it.each([
   ['two-phase-commit', 'check two-phase-commit --size tiny --only neverBlocks', 'blocked'],
-  ['vector-clocks', 'check vector-clocks --mutation lamport-clock', 'clock 2'],
+  ['vector-clocks', 'check vector-clocks --mutation lamport-clock', 'Step 4'],
 ])("draws a README's figure of %s as its textbook run", async (spec, command, word) => {
   const protocol = specNamed(spec);
   const selection = { sizes: ['tiny'] };

@@ -65,16 +65,6 @@ const famous: readonly (readonly [string, number, string, readonly (readonly str
     ],
   ],
   [
-    'vector-clocks --mutation lamport-clock',
-    1,
-    'A smaller Lamport clock',
-    [
-      ['event a', 'clock 1', 'vector [1,0]', 'event b', 'clock 2', 'vector [1,1]'],
-      ['event c', 'clock 3', 'vector [1,2]'],
-      ['event d', 'clock 2', 'vector [2,0]', 'event c', 'clock 3', 'vector [1,2]'],
-    ],
-  ],
-  [
     'paxos --mutation no-adopt',
     1,
     'If a Paxos proposer',
@@ -83,15 +73,6 @@ const famous: readonly (readonly [string, number, string, readonly (readonly str
       ['v1 (ballot 1)', 'v1 (ballot 1)'],
       ['v2 (its own)'],
       ['v2 (ballot 2)', 'v2 (ballot 2)'],
-    ],
-  ],
-  [
-    'lamport-clocks --mutation no-ack-wait',
-    1,
-    'Without waiting',
-    [
-      ['event a', 'vector [1,0]'],
-      ['event a', 'vector [1,0]', 'event b', 'vector [0,1]'],
     ],
   ],
 ];
@@ -113,7 +94,7 @@ describe.each(famous)('check %s', (command, exitCode, title, data) => {
         (texts) => expect.stringMatching(texts.join('.*').replaceAll(/[()[\]]/g, '\\$&')) as string,
       ),
     );
-    expect(slide.scenes.flat().join()).not.toMatch(/[{…]|(?<!vector )\[|fence|voted no/);
+    expect(slide.scenes.flat().join()).not.toMatch(/[{…]|\[|fence|voted no/);
     expect(svg).not.toContain('mutation');
 
     // The search may note where its states come from, depending on its speed.
@@ -148,10 +129,36 @@ it.each([
       [],
     ],
   ],
-  ['lamport-clocks --mutation no-ack-wait', [['request: inFlight'], ['request: inFlight']]],
 ])('names the messages of %s, also those that never arrive', async (command, messages) => {
   const { stdout } = await warmFaultline(['check', ...command.split(' '), '--format', 'svg']);
   expect(slideMessages(stdout)).toEqual(messages);
+});
+
+it.each([
+  [
+    'vector-clocks --mutation lamport-clock',
+    ['1, a, vector [1,0]', '2, b, vector [1,1]', '3, c, vector [1,2]', '2, d, vector [2,0]'],
+    ['message'],
+  ],
+  [
+    'lamport-clocks --mutation no-ack-wait',
+    ['1, a, critical, vector [1,0]', '1, b, critical, vector [0,1]'],
+    ['message in-flight', 'message in-flight'],
+  ],
+])('draws the slide of %s as a space-time diagram', async (command, events, messages) => {
+  const words = ['check', ...command.split(' '), '--format', 'svg'];
+  const { stdout: svg, stderr } = await warmFaultline(words);
+  const dots = [...svg.matchAll(/aria-label="process\d: ([^"]*)"/g)].map(([, label]) => label);
+  const arrows = [...svg.matchAll(/class="(message[^"]*)">\s*<polyline points="([^"]*)"/g)];
+  const isSlanted = (points = '') => new Set(points.split(/[ ,]/)).size === 4;
+  expect(dots).toEqual(events);
+  expect(arrows.map(([, kind, points]) => isSlanted(points) && kind)).toEqual(messages);
+  expect(svg).not.toContain('class="card');
+  // The texts of the diagram have coordinates of their own.
+  const slide = slideTexts(svg.replace(/^ {2}<g [^]*^ {2}<\/g>/m, ''), 28);
+  expect(slide).toMatchObject({ size: '1280 720', fontSizeMin: 18, collisions: [] });
+  const [link = ''] = /#\S+&k=\w+/.exec(stderr) ?? [];
+  expect((await warmFaultline(['replay', link, '--format', 'svg'])).stdout).toBe(svg);
 });
 
 describe('figure 8 of Raft', () => {

@@ -7,8 +7,6 @@ import { endOf, type Step } from '../../traces/simulation/step.ts';
 import type { ToldRun } from '../../traces/simulation/told-run.ts';
 import { partitionSides } from './network/crack.ts';
 import { drawingOf, type DrawnThing } from './network/process-look.ts';
-import { causality } from './causality.ts';
-import { clockLabel, clockRun } from './spacetime/clock-events.ts';
 import { arrowGroups, fatedMessages, type ArrowGroup } from './storyboard-arrows.ts';
 import { logNote } from './spacetime/illustration.ts';
 
@@ -20,7 +18,7 @@ export interface Board {
   /** The names of the processes that take no part in the run. */
   readonly leftOut: readonly string[];
   readonly scenes: readonly BoardScene[];
-  /** How to read the logs and the vectors, if there are any. */
+  /** How to read the logs, if there are any. */
   readonly notes: readonly string[];
 }
 
@@ -72,7 +70,6 @@ export function boardOf(trace: Trace, explanation: TraceExplanation): Board {
     );
   const [start, ...after] = [0, ...scenes.map(({ until }) => until)].map(cardsAt);
   const messages = fatedMessages(trace);
-  const events = clockEvents(trace);
   const takesPart = ({ id }: DrawnThing) =>
     after.some((cards) => !isSameData(cards.get(id), start!.get(id))) ||
     trace.steps.some(({ action }) => 'process' in action && action.process === id) ||
@@ -87,10 +84,7 @@ export function boardOf(trace: Trace, explanation: TraceExplanation): Board {
   return {
     title: onOneLine(title),
     names: shown.map(({ name }) => name),
-    notes: [
-      logNote(endOf(trace), 'in parentheses'),
-      events.some(({ vector }) => vector !== '') ? vectorNote : '',
-    ].filter(Boolean),
+    notes: [logNote(endOf(trace), 'in parentheses')].filter(Boolean),
     leftOut: things.filter((one) => one.role && !shown.includes(one)).map(({ name }) => name),
     scenes: scenes.map(({ says, from, until }, index) => {
       const isMistaken = from <= mistake && mistake <= until;
@@ -113,68 +107,14 @@ export function boardOf(trace: Trace, explanation: TraceExplanation): Board {
               : 'plain',
         cards: ids.map((id) => {
           const card = after[index]!.get(id) ?? { kind: '', words: [] };
-          const own = events.filter(({ process, step }) => process === id && step <= until);
           const isSame = isSameData(card, (after[index - 1] ?? start!).get(id));
-          return {
-            ...withEvents(
-              card,
-              own.some(isInScene) ? own.filter(isInScene) : isLast ? own.slice(-1) : [],
-            ),
-            isOld: !isLast && isSame && !own.some(isInScene),
-          };
+          return { ...card, isOld: !isLast && isSame };
         }),
         arrows: arrowGroups(messages.filter(isInScene), ids),
         cuts: cutsOf(path[until]!, ids),
       };
     }),
   };
-}
-
-/** An event of a process for which the protocol shows a logical clock. */
-interface NamedEvent {
-  readonly name: string;
-  readonly process: string;
-  readonly step: number;
-  /**
-   * The event's vector clock, if the protocol itself shows only a single number. Otherwise empty.
-   */
-  readonly vector: string;
-}
-
-const vectorNote = 'A vector counts the events that a process knows of, by process.';
-
-/**
- * Names the events a, b, c, … Their vectors come from the messages of the run, so they are right
- * even if the clocks are not.
- */
-function clockEvents(trace: Trace): readonly NamedEvent[] {
-  const ids = trace.start.processes.map(({ id }) => id);
-  const events = clockRun(endOf(trace), {}, 0).events.filter(({ clock }) => clock.length > 0);
-  const lanes = [...ids.keys()].filter((lane) => events.some((event) => event.lane === lane));
-  const causes = causality(trace);
-  return events.map(({ step, lane, clock }, index) => {
-    const past = [...causes[step - 1]!.past, step];
-    const known = events.filter((event) => past.includes(event.step));
-    const counts = lanes.map((one) => known.filter((event) => event.lane === one).length);
-    return {
-      name: events.length > 26 ? String(index + 1) : String.fromCodePoint(97 + index),
-      process: ids[lane]!,
-      step,
-      vector: clock.length === 1 && counts.length > 1 ? clockLabel(counts) : '',
-    };
-  });
-}
-
-/** Adds the names of some events to a card, and the vector of the last one. */
-function withEvents(card: Card, events: readonly NamedEvent[]): Card {
-  const last = events.at(-1);
-  if (last === undefined) return card;
-  const names =
-    events.length === 1
-      ? `event ${last.name}`
-      : `events ${events.map(({ name }) => name).join(', ')}`;
-  const vector = last.vector === '' ? [] : [{ text: `vector ${last.vector}`, kind: '' }];
-  return { ...card, words: [{ text: names, kind: '', bold: true }, ...card.words, ...vector] };
 }
 
 function cardOf(thing: DrawnThing, plainData: readonly string[]): Card {

@@ -4,6 +4,7 @@ import { explainTrace, type TraceProperty } from '../../traces/simulation/explai
 import { toldRun } from '../../traces/simulation/told-run.ts';
 import {
   baseline,
+  fontFamily,
   largest,
   textWidth,
   wrapped,
@@ -12,12 +13,16 @@ import {
   type Point,
 } from './geometry.ts';
 import { arrowElements, arrowLegend, arrowsWidth, nameLength } from './storyboard-arrows.ts';
+import { clockDiagram, clockLegend, namedClockRun } from './storyboard-clocks.ts';
+import type { ClockRun } from './spacetime/clock-events.ts';
 import { boardOf, type Board, type BoardScene, type Card, type Word } from './storyboard-scenes.ts';
 import {
   element,
   numberText,
   pictureText,
   textElement,
+  themes,
+  type Picture,
   type PictureOptions,
   type StyleRules,
   type SvgElement,
@@ -47,7 +52,8 @@ const footFace = { size: 18 };
 
 /**
  * Draws a textbook run as a slide in the format 16:9, like figure 8 of the Raft paper: a column for
- * each scene, and a row for each process with its data after the scene.
+ * each scene, and a row for each process with its data after the scene. A run of logical clocks
+ * is a space-time diagram instead, above its scenes.
  *
  * @returns An SVG document. Undefined for any other trace, and for a run whose text would be cut
  *   off or too small.
@@ -59,42 +65,94 @@ export function storyboardSvg(
 ): string | undefined {
   if (property === undefined || toldRun(trace, property.name) === undefined) return undefined;
   const board = boardOf(trace, explainTrace(trace, property));
-  const title = wrapped(board.title, width - 2 * margin, titleFace);
-  const foot = footTexts(trace, property, board).flatMap((text) =>
-    wrapped(text, width - 2 * margin, footFace),
-  );
-  const top = margin + title.length * leading(titleFace) + 14;
-  const bottom = height - 16 - foot.length * leading(footFace);
-  for (const setting of settings) {
-    const grid = gridElements(board, { top, bottom: bottom - 10 }, setting);
-    if (grid === undefined) continue;
-    const content = [
-      ...lineElements(title, { x: margin, y: margin }, titleFace, 'title'),
-      ...grid,
-      ...lineElements(foot, { x: margin, y: bottom }, footFace, 'muted'),
-    ];
-    const description = board.scenes.map(({ says }) => says).join(' ');
-    const words = { kind: 'storyboard', title: board.title, description };
-    return pictureText({ ...words, width, height, rules, content }, options);
-  }
-  return undefined;
+  const clocks = namedClockRun(trace);
+  const claim = violationText(trace, property);
+  const picture = (clocks && clockSlide(board, clocks, claim)) ?? gridSlide(board, claim);
+  return picture && pictureText(picture, options);
 }
 
-/** The property, and a legend of what the slide has. */
-function footTexts({ model }: Trace, { says }: TraceProperty, board: Board): readonly string[] {
-  const { protocol, mutation = '' } = model;
+function gridSlide(board: Board, claim: string): Picture | undefined {
   const { scenes, leftOut, notes } = board;
   const legend = [
     ...arrowLegend(scenes.flatMap(({ arrows }) => arrows)),
     ...notes,
     ...(leftOut.length > 0 ? [`Nothing happens to ${leftOut.join(', ')}.`] : []),
   ];
+  const { top, bottom, around } = slideFrame(board, [claim, legend.join(' ')]);
+  for (const setting of settings) {
+    const grid = gridElements(board, { top, bottom }, setting);
+    if (grid !== undefined) return around(grid);
+  }
+  return undefined;
+}
+
+function clockSlide(board: Board, run: ClockRun, claim: string): Picture | undefined {
+  const { top, bottom, around } = slideFrame(board, [claim, clockLegend(run)]);
+  const pitch = (width - 2 * margin + 6) / board.scenes.length;
+  const face = { size: 22 };
+  const captions = board.scenes.map(({ says }) => wrapped(says, pitch - 26, face));
+  const lineCount = largest(captions.map(({ length }) => length));
+  const y = bottom - 16 - leading(headingFace) - lineCount * leading(face);
+  const diagram = clockDiagram(run, {
+    x: margin,
+    y: top,
+    width: width - 2 * margin,
+    height: y - top,
+  });
+  const fits = ({ heading }: BoardScene) => textWidth(heading, headingFace) <= pitch - 26;
+  if (diagram === undefined || !board.scenes.every(fits)) return undefined;
+  const scenes = board.scenes.flatMap(({ kind, heading }, index) => {
+    const x = margin + index * pitch;
+    const box = { x, y, width: pitch - 6, height: bottom - y, rx: 10 };
+    const below = y + 8 + leading(headingFace);
+    return [
+      element('rect', { class: `scene ${kind}`, ...box }),
+      ...lineElements([heading], { x: x + 10, y: y + 6 }, headingFace, `heading ${kind}`),
+      ...lineElements(captions[index]!, { x: x + 10, y: below }, face, 'caption'),
+    ];
+  });
+  const { light, dark } = diagram.colors ?? themes;
+  return {
+    ...around([...diagram.content, ...scenes]),
+    // The two kinds of slides use some classes differently, and a page may have both.
+    kind: 'storyboard-clocks',
+    rules: {
+      ...diagram.rules,
+      text: `font-family: ${fontFamily}; fill: var(--ink)`,
+      ...sceneRules,
+    },
+    colors: { light: { ...light, ...themes.light }, dark: { ...dark, ...themes.dark } },
+  };
+}
+
+/** The room between the title and the texts at the foot, and a function that makes the slide. */
+function slideFrame({ title, scenes }: Board, footTexts: readonly string[]) {
+  const head = wrapped(title, width - 2 * margin, titleFace);
+  const foot = footTexts
+    .filter(Boolean)
+    .flatMap((text) => wrapped(text, width - 2 * margin, footFace));
+  const footTop = height - 16 - foot.length * leading(footFace);
+  const around = (body: readonly SvgElement[]): Picture => ({
+    kind: 'storyboard',
+    title,
+    description: scenes.map(({ says }) => says).join(' '),
+    width,
+    height,
+    rules,
+    content: [
+      ...lineElements(head, { x: margin, y: margin }, titleFace, 'title'),
+      ...body,
+      ...lineElements(foot, { x: margin, y: footTop }, footFace, 'muted'),
+    ],
+  });
+  return { top: margin + head.length * leading(titleFace) + 14, bottom: footTop - 10, around };
+}
+
+function violationText({ model }: Trace, { says }: TraceProperty): string {
+  const { protocol, mutation = '' } = model;
   const change = protocol.mutations[mutation]?.says.replace(/\.$/, '');
   const condition = change === undefined ? '' : ` if ${change}`;
-  return [
-    onOneLine(`${protocol.title}: the property "${says}" is violated${condition}.`),
-    legend.join(' '),
-  ].filter(Boolean);
+  return onOneLine(`${protocol.title}: the property "${says}" is violated${condition}.`);
 }
 
 /** The space inside a card. */
@@ -294,7 +352,7 @@ function sum(numbers: readonly number[]): number {
   return numbers.reduce((total, one) => total + one, 0);
 }
 
-const rules: StyleRules = {
+const sceneRules: StyleRules = {
   '.muted, .heading, .old text': 'fill: var(--muted)',
   '.heading.mistake': 'fill: var(--warn)',
   '.heading.harm, .bad text': 'fill: var(--bad)',
@@ -303,6 +361,10 @@ const rules: StyleRules = {
   '.scene.mistake, .in-mistake .plate': 'fill: var(--warn-soft)',
   '.scene.harm': 'fill: var(--bad-soft); stroke: var(--bad); stroke-width: 2',
   '.in-harm .plate': 'fill: var(--bad-soft)',
+};
+
+const rules: StyleRules = {
+  ...sceneRules,
   '.lane': 'stroke: var(--line); stroke-width: 1.5; opacity: 0.5',
   '.cut': 'stroke: var(--bad); stroke-width: 5; stroke-dasharray: 14 7',
   '.arrow polyline': 'fill: none; stroke: var(--ink); stroke-width: 2',
