@@ -6,6 +6,7 @@ import { stateText } from '../../engine/statechart/chart.ts';
 import { canonical } from '../../protocol/plain-data.ts';
 import type { SentMessage } from '../../engine/statechart/local-state.ts';
 import type { LocalStep } from '../../engine/statechart/local-step.ts';
+import type { TestedGuard } from '../../engine/statechart/tested-guards.ts';
 import type { Action } from '../../engine/system/action.ts';
 import type { ProcessTable } from '../../engine/system/process-table.ts';
 import { System } from '../../engine/system/system.ts';
@@ -76,6 +77,8 @@ export interface RoleStep {
    * `prepared.on.commit[1]`.
    */
   readonly transitions: readonly string[];
+  /** The guards that the step tests, in order. Empty for a start. */
+  readonly guards: readonly TestedGuard[];
 }
 
 /** The options of {@link exploredSteps}. */
@@ -254,7 +257,9 @@ class StepCounts {
       const action = this.#system.action(id);
       const step = this.#system.stepIn(id, slots) as LocalStep;
       const before = stateText(process.local(local).state.snapshot.value);
-      return this.#summaryOf(process, step, action.kind === 'restart' ? 'down' : before, action);
+      const state = action.kind === 'restart' ? 'down' : before;
+      const guards = causeOf(action) ? this.#system.guardsTestedIn(id, slots) : [];
+      return this.#summaryOf(process, step, state, { action, guards });
     }).count += 1;
   }
 
@@ -307,7 +312,7 @@ class StepCounts {
     { declaration }: ProcessTable,
     step: LocalStep,
     state: string,
-    action?: Action,
+    { action, guards = [] }: { action?: Action; guards?: readonly TestedGuard[] } = {},
   ): StepSummary {
     const { role } = declaration;
     const summary = {
@@ -320,7 +325,7 @@ class StepCounts {
     this.#steps.push(summary);
     const cause = causeOf(action);
     if (cause !== undefined) {
-      const roleStep = { role, ...cause, from: state, ...effectsOf(step) };
+      const roleStep = { role, ...cause, from: state, ...effectsOf(step), guards };
       this.#roleSteps.set(JSON.stringify(roleStep), roleStep);
     }
     return summary;

@@ -38,6 +38,7 @@ import {
   type StepInput,
 } from './compute-step.ts';
 import { withData } from './actor-step.ts';
+import { guardsTestedBy, type TestedGuard } from './tested-guards.ts';
 
 /**
  * Computes what a process does on a trigger.
@@ -76,6 +77,8 @@ export interface Stepper {
    * show which fields the step depends on. Undefined after an error, which may be due to the getters.
    */
   watched(from: LocalState, event: EventObject): LocalStep | undefined;
+  /** Computes a step again to list the guards that it tests. */
+  testedGuards(from: LocalState | undefined, trigger: Trigger): readonly TestedGuard[];
   /**
    * The plain functions that steps so far would have run as actions, such as `track`. They are not
    * called: the checker assumes that they do nothing to the protocol. Each process that runs the
@@ -165,6 +168,8 @@ export function stepperOf(
         atTime(trigger.now, () => steps.onCopies(stepInput(from, trigger), copies)),
       watched: (from, event) =>
         steps.watched(stepInput(from, { kind: 'event', event, isLive: true })),
+      testedGuards: (from, trigger) =>
+        atTime(trigger.now, () => steps.testedGuards(stepInput(from, trigger))),
       as: stepperAs,
       assumed: assumedIn(machine),
       unfailing: neverFailing(machine),
@@ -308,6 +313,12 @@ class StepComputer {
     } catch {
       return undefined;
     }
+  }
+
+  testedGuards(given: StepInput): readonly TestedGuard[] {
+    const start = { context: given.from?.snapshot.context as unknown, event: given.event };
+    const compute = () => idleStep(given) ?? this.#computed(given, false);
+    return guardsTestedBy(this.#runner.machine, start, compute);
   }
 
   onCopies(given: StepInput, copies: WritableCopies): LocalStep | undefined {

@@ -214,17 +214,13 @@ export class ChartSteps {
     }
   }
 
-  /**
-   * The step of a restart. A real process reads its durable context from disk, so it gets new
-   * objects.
-   */
+  /** The step of a restart. */
   restartStep(
     recovered: Context,
     { input, clock }: Pick<ProcessCondition, 'input' | 'clock'>,
     take?: TakeStep,
   ): Start {
-    const copy = recovered === emptyDisk ? recovered : transportedCopy(recovered);
-    const restarted = restartInput(this.#declaration.inputs[input], copy);
+    const restarted = restartedInput(this.#declaration.inputs[input], recovered);
     return this.#startWith(restarted, clock, take);
   }
 
@@ -246,6 +242,14 @@ export class ChartSteps {
       }
     }
   }
+}
+
+/**
+ * The input of a process after a crash. A real process reads its durable context from disk, so it
+ * gets new objects.
+ */
+export function restartedInput(input: unknown, recovered: Context): unknown {
+  return restartInput(input, recovered === emptyDisk ? recovered : transportedCopy(recovered));
 }
 
 /**

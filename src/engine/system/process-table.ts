@@ -25,6 +25,7 @@ import { requireLifetimes } from '../../protocol/server.ts';
 import type { LocalState, Timer } from '../statechart/local-state.ts';
 import type { Stepper } from '../statechart/chart-stepper.ts';
 import type { Emission, LocalStep } from '../statechart/local-step.ts';
+import type { TestedGuard } from '../statechart/tested-guards.ts';
 import type { Trigger } from '../statechart/trigger.ts';
 import {
   clockAfterStep,
@@ -54,7 +55,7 @@ import { sessionsIn } from './session-lives.ts';
 import { isIgnored, StepTable } from './step-table.ts';
 import { StimulusTable, type Stimulus } from './stimulus-table.ts';
 import type { Action } from './action.ts';
-import { amnesia, ChartSteps, type StepError } from './chart-steps.ts';
+import { amnesia, ChartSteps, restartedInput, type StepError } from './chart-steps.ts';
 import { ProcessForms } from './forms/process-forms.ts';
 import { TimerTable } from './time/timer-table.ts';
 
@@ -332,6 +333,17 @@ export class ProcessTable {
   /** Computes steps from any state of the chart, without keeping them. */
   get stepper(): Pick<Stepper, 'once' | 'isIdle' | 'watched'> {
     return this.#stepper;
+  }
+
+  /** The guards that a step has tested. Cost: the step is computed again. */
+  testedGuards(local: number, trigger: Trigger): readonly TestedGuard[] {
+    const before = this.local(local);
+    const now = this.nowIn(before);
+    const timed = { ...trigger, ...(now !== undefined && { now }) };
+    if (timed.kind !== 'start') return this.#stepper.testedGuards(before.state, timed);
+    const own = this.declaration.inputs[before.input];
+    const input = trigger === amnesia ? own : restartedInput(own, before.wake!.recovered);
+    return this.#stepper.testedGuards(undefined, { ...timed, input });
   }
 
   /** Whether a step that was taken reads the clock. */

@@ -21,6 +21,7 @@ import { withoutTimes } from '../../protocol/stored-times.ts';
 import { budgetOf, faultKindsOn, limitOf } from '../../protocol/faults.ts';
 import type { Model } from '../../protocol/model.ts';
 import { hears } from '../statechart/chart.ts';
+import type { TestedGuard } from '../statechart/tested-guards.ts';
 import type { RecheckOptions } from '../statechart/chart-stepper.ts';
 import type { LocalStep } from '../statechart/local-step.ts';
 import { ActionTable } from './action-table.ts';
@@ -176,6 +177,15 @@ export class System {
     const { process, trigger } = started;
     const { local } = this.stateSlots.pair(process, value);
     return this.stateSlots.processes[process]!.take(local, trigger).step;
+  }
+
+  /** The guards that the step of {@link stepIn} tests. Cost: the step is computed again. */
+  guardsTestedIn(id: number, slots: Readonly<Record<number, number>>): readonly TestedGuard[] {
+    const started = this.moves.steps.actions.startedBy(id);
+    if (started === undefined) return [];
+    const { process, trigger } = started;
+    const { local } = this.stateSlots.pair(process, slots[process]!);
+    return this.stateSlots.processes[process]!.testedGuards(local, trigger);
   }
 
   /**
