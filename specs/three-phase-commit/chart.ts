@@ -328,7 +328,18 @@ const decided = (phase: 'committed' | 'aborted', tell: 'sendCommit' | 'sendAbort
 export const participant = createMachine({
   id: 'participant',
   meta: {
-    faultline: { mainPath: ['initial.voting', 'following.preCommitted', 'committed.following'] },
+    faultline: {
+      mainPath: ['initial.voting', 'following.preCommitted', 'committed.following'],
+      subprotocols: {
+        'termination protocol': [
+          'leaderTimeout',
+          'stateRequest',
+          'stateReport',
+          'ack',
+          'answerTimeout',
+        ],
+      },
+    },
   },
   context: ({ input: { coordinator, before, after } }) => ({
     coordinator,

@@ -48,6 +48,7 @@ const fields = (...names: readonly string[]): Record<string, Layout> =>
 const transition = fields('description');
 const state: Record<string, Layout> = {
   ...fields('description'),
+  meta: { faultline: fields('subprotocols') },
   on: { '*': transition },
   after: { '*': transition },
   always: transition,

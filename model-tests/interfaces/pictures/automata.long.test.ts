@@ -1,13 +1,24 @@
 import { defineProtocol, reply, role, send, type Protocol } from '#faultline';
 import { exploredSteps, type ExploredStepsOptions } from '#faultline/internal';
 import { describe, expect, it } from 'vitest';
-import { and, assign, createMachine, emit, type AnyStateMachine } from 'xstate';
+import {
+  and,
+  assign,
+  createMachine,
+  emit,
+  enqueueActions,
+  not,
+  type AnyStateMachine,
+} from 'xstate';
 import { paxos } from '../../../specs/paxos/spec.ts';
 import { raft } from '../../../specs/raft/spec.ts';
 import { threePhaseCommit } from '../../../specs/three-phase-commit/spec.ts';
 import { twoPhaseCommit } from '../../../specs/two-phase-commit/spec.ts';
 import { vectorClocks } from '../../../specs/vector-clocks/spec.ts';
-import { outlineWithCode } from '../../../src/engine/statechart/chart-outline.ts';
+import {
+  outlineWithCode,
+  type ChartOutline,
+} from '../../../src/engine/statechart/chart-outline.ts';
 import { automatonOf } from '../../../src/report/pictures/chart/automaton.ts';
 import { mainSpecs } from '../../support/every-spec.ts';
 import { readPage } from '../../support/page-files.ts';
@@ -22,7 +33,12 @@ function drawn(
 ) {
   const explored = exploredSteps(protocol, options);
   const { chart } = explored.model.processes.find((one) => one.role === name)!;
-  const { outline, caption } = automatonOf(explored, name, outlineWithCode(chart), withRestarts);
+  const automaton = automatonOf(explored, name, outlineWithCode(chart), withRestarts);
+  const { outline, caption, parts } = automaton;
+  return { ...inWords(outline), caption, outline, parts };
+}
+
+function inWords(outline: ChartOutline) {
   const keyOf = (path: string) => outline.states.find((state) => state.path === path)!.key;
   const arrows = outline.arrows.map(
     ({ source, targets: [target = source], trigger, guard, effects }) =>
@@ -34,7 +50,7 @@ function drawn(
         .filter(Boolean)
         .join(' '),
   );
-  return { states: outline.states.slice(1).map(({ key }) => key), arrows, caption, outline };
+  return { states: outline.states.slice(1).map(({ key }) => key), arrows };
 }
 
 describe('The automaton', () => {
@@ -47,7 +63,7 @@ describe('The automaton', () => {
         'candidate → candidate: electionTimeout or after retry / requestVote',
         'candidate → leader: vote [majority of votes] / appendEntries',
         'candidate → follower: requestVote [higher term] / vote',
-        'candidate → follower: appendEntries [from the current leader] / (appended)',
+        'candidate → follower: appendEntries [from the current leader or higher term] / (appended)',
         'leader → follower: appendEntries [higher term] / (appended)',
       ]),
     );
@@ -68,7 +84,18 @@ describe('The automaton', () => {
     ]);
     expect(arrows).toContain('waiting → preCommitted: preCommit / ack');
     expect(arrows).toContain(
-      'leading → aborted: stateReport or answerTimeout [one has aborted or all are uncertain] / abort',
+      'leading → aborted: answerTimeout [in collecting and allAnswered and (one has aborted or all are uncertain)] / abort',
+    );
+  });
+
+  it('of three-phase commit has the normal case first, and the termination protocol on its own', () => {
+    const { parts } = drawn(threePhaseCommit, 'participant', { size: 'small' });
+    expect(parts.map(({ id }) => id)).toEqual(['participant: normal case', 'termination protocol']);
+    const [normal, termination] = parts.map(inWords);
+    expect(normal!.states).toEqual(['initial', 'aborted', 'waiting', 'preCommitted', 'committed']);
+    expect(normal!.arrows.filter((arrow) => arrow.includes('['))).toEqual([]);
+    expect(termination!.arrows).toContain(
+      'counting → committed: ack or answerTimeout [all acked or are down] / commit',
     );
   });
 
@@ -109,7 +136,13 @@ describe('The automaton', () => {
       const [, width, height] = /width="(\d+).*?height="(\d+)/.exec(
         readPage(`specs/${id}/${path}`),
       )!;
-      expect([path, Number(width) <= 1280, Number(height) <= 720]).toEqual([path, true, true]);
+      // The termination protocol of three-phase commit takes a second slide.
+      const slides = `${id}/${path}`.match(/^three.*participant/) ? 2 : 1;
+      expect([path, Number(width) <= 1280, Number(height) <= 720 * slides]).toEqual([
+        path,
+        true,
+        true,
+      ]);
     }
   });
 
@@ -159,7 +192,7 @@ describe("The automaton of a user's chart", () => {
     [
       'two guards for one state',
       [{ guard: 'big', target: 'b' }, { guard: 'odd', target: 'b' }, 'c'],
-      ['b: go [odd or big]', 'c: go [not big and not odd]'],
+      ['b: go [big or odd]', 'c: go [not big and not odd]'],
     ],
     [
       'an alternative that stays',
@@ -193,6 +226,46 @@ describe("The automaton of a user's chart", () => {
       ['b: go [guard1]', 'c: go [not guard1 and guard2]'],
     ],
     [
+      'a guard and its negation',
+      [
+        { guard: 'odd', target: 'b' },
+        { guard: not('odd'), target: 'c' },
+      ],
+      ['b: go [odd]', 'c: go [not odd]'],
+    ],
+    [
+      'two ways to one state',
+      [{ guard: 'odd', target: 'choice' }, 'c'],
+      ['b: go [odd and big]', 'c: go [not odd or not big]'],
+    ],
+    [
+      'a guard before and after an assignment',
+      {
+        guard: 'big',
+        target: 'choice',
+        actions: assign({ count: ({ context }) => context.count - 1 }),
+      },
+      ['b: go [big and big afterwards]', 'c: go [big and not big afterwards]'],
+    ],
+    [
+      'a condition in an action',
+      {
+        target: 'b',
+        actions: enqueueActions(({ enqueue, check }) => {
+          if (check('odd')) enqueue.raise({ type: 'skip' });
+        }),
+      },
+      ['b: go (depends on the data)', 'd: go (depends on the data)'],
+    ],
+    [
+      'one guard with different computed parameters',
+      [1, 2].map((count) => ({
+        guard: { type: 'is', params: () => count },
+        target: count === 1 ? 'b' : 'c',
+      })),
+      ['b: go (depends on the data)', 'c: go (depends on the data)'],
+    ],
+    [
       'a transient state',
       [{ guard: 'odd', target: 'choice' }, 'd'],
       ['b: go [odd and big]', 'c: go [odd and not big]', 'd: go [not odd]'],
@@ -214,7 +287,7 @@ describe("The automaton of a user's chart", () => {
             },
           },
           choice: { always: [{ guard: 'big', target: 'b' }, { target: 'c' }] },
-          b: {},
+          b: { on: { skip: 'd' } },
           c: {},
           d: {},
         },
@@ -222,6 +295,7 @@ describe("The automaton of a user's chart", () => {
       {
         guards: {
           never: () => false,
+          is: ({ context }, count) => context.count === count,
           odd: ({ context }) => context.count % 2 === 1,
           big: ({ context }) => context.count > 1,
         },
@@ -230,6 +304,67 @@ describe("The automaton of a user's chart", () => {
     expect(drawn(protocolOf(chart), 'own').arrows.toSorted()).toEqual(
       expected.map((arrow) => `a → ${arrow}`),
     );
+  });
+
+  it('has the guards of a timer, and of a child that ignores the event', () => {
+    const chart = createMachine(
+      {
+        context: { isOn: false },
+        initial: 'parent',
+        states: {
+          parent: {
+            initial: 'child',
+            on: { go: 'out' },
+            after: { 5: { guard: 'isOn', target: 'late' } },
+            states: {
+              child: {
+                on: { go: { guard: 'isOn' } },
+                after: { 1: { actions: assign({ isOn: true }) } },
+              },
+            },
+          },
+          out: {},
+          late: {},
+        },
+      },
+      { guards: { isOn: ({ context }) => context.isOn } },
+    );
+    expect(drawn(protocolOf(chart), 'own').arrows.toSorted()).toEqual([
+      'parent → late: after 5 [isOn]',
+      'parent → out: go [not isOn]',
+    ]);
+  });
+
+  it.each([
+    [1000, true],
+    [1, false],
+  ])('says whether ticks of %d ms may hide steps', (tick, mayHide) => {
+    const chart = createMachine({
+      initial: 'a',
+      states: { a: { after: { [2 * tick]: 'b' } }, b: {} },
+    });
+    const timed = defineProtocol({
+      id: 'timed',
+      roles: () => ({ own: role(chart) }),
+      time: { timeouts: 'timed', tick },
+    });
+    expect(drawn(timed, 'own').caption.includes('may lack steps between two ticks')).toBe(mayHide);
+  });
+
+  it('has a part for each subprotocol whose events occur', () => {
+    const chart = createMachine(
+      {
+        meta: { faultline: { subprotocols: { recovery: 'retry', unused: ['never'] } } },
+        initial: 'a',
+        states: { a: { on: { go: 'b' } }, b: { after: { retry: 'a' } } },
+      },
+      { delays: { retry: 10 } },
+    );
+    const { parts } = drawn(protocolOf(chart), 'own');
+    expect(parts.map((part) => [part.id, ...inWords(part).arrows])).toEqual([
+      ['own: normal case', 'a → b: go'],
+      ['recovery', 'b → a: after retry'],
+    ]);
   });
 
   it('tells states with the same key apart', () => {

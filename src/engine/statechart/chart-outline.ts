@@ -19,6 +19,11 @@ export interface ChartOutline {
    * without that.
    */
   readonly mainPath?: readonly string[];
+  /**
+   * The events that an automaton draws apart from the normal case, by the title of their part, from
+   * `meta.faultline.subprotocols`; left out without that.
+   */
+  readonly subprotocols?: Readonly<Record<string, readonly string[]>>;
 }
 
 /** A state of a chart. It may contain other states. */
@@ -117,13 +122,19 @@ export function outlineWithCode(chart: AnyStateMachine): ChartOutline {
 type ReadCode = typeof codeText;
 
 function outlineOf(chart: AnyStateMachine, read: ReadCode): ChartOutline {
-  const meta = chart.root.meta as { faultline?: { mainPath?: unknown } } | undefined;
-  const mainPath = meta?.faultline?.mainPath;
+  const meta = chart.root.meta as { faultline?: Readonly<Record<string, unknown>> } | undefined;
+  const { mainPath, subprotocols } = meta?.faultline ?? {};
+  const listOf = (names: unknown) => [names].flat().map(String);
   return {
     id: `${chart.id as string | number}`,
     states: nodesOf(chart).map((node) => outlineState(node, read)),
     arrows: partsOf(chart).flatMap((part) => outlineArrow(part, read)),
-    ...(mainPath !== undefined && { mainPath: [mainPath].flat().map(String) }),
+    ...(mainPath !== undefined && { mainPath: listOf(mainPath) }),
+    ...(isRecord(subprotocols) && {
+      subprotocols: Object.fromEntries(
+        Object.entries(subprotocols).map(([title, events]) => [title, listOf(events)]),
+      ),
+    }),
   };
 }
 

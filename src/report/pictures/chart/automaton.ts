@@ -6,29 +6,39 @@
 import type { ExploredSteps, RoleStep } from '../../../check/coverage/explored-steps.ts';
 import {
   outlineWithCode,
+  renamedOutline,
   type ChartOutline,
   type OutlineState,
 } from '../../../engine/statechart/chart-outline.ts';
-import { modelOf } from '../../../protocol/model.ts';
+import { modelOf, type Model } from '../../../protocol/model.ts';
 import { counted } from '../../text-layout.ts';
 import { changedFaultTexts, effectiveParametersText } from '../../text/model-text.ts';
-import type { Picture } from '../svg.ts';
+import { largest } from '../geometry.ts';
+import { element, type Picture } from '../svg.ts';
 import { chartDot, chartMermaid } from './formats.ts';
 import type { LayoutEngine } from './graph.ts';
 import type { DrawnArrow } from './labels.ts';
 import { chartLayout, isDrawable } from './layout.ts';
 import { chartPicture } from './picture.ts';
-import { conditionOf, guardOfStay, rulesOf, type DrawnStep } from './step-guards.ts';
+import { conditionOf, rulesOf, type DrawnStep } from './step-guards.ts';
 
 /** An automaton in the form of a flat chart. */
 export interface Automaton {
   readonly outline: ChartOutline;
   /** Says for which model the automaton was computed, and whether it may lack steps. */
   readonly caption: string;
+  /**
+   * The normal case and each subprotocol that the chart names. Together they
+   * have all steps. Empty if there is only the normal case.
+   */
+  readonly parts: readonly ChartOutline[];
 }
 
 /** The sentence that a caption gets if the automaton has an effect in parentheses. */
 export const parenthesesNote = 'An effect in parentheses occurs only in some of the steps.';
+
+/** Follows the event of an arrow whose condition the guards can't express. */
+const dataNote = '(depends on the data)';
 
 /**
  * With more states than this, compound states are drawn as one, so that the picture fits a slide.
@@ -58,13 +68,66 @@ export function automatonOf(
     if (step.cause !== 'restart') return [step];
     return withRestarts ? [{ ...step, from: down }] : [];
   });
-  const steps = withFewerStates(reachable(wanted), chart);
-  const starts = steps.filter(({ cause }) => cause === 'start');
-  const moves = steps.filter(({ cause }) => cause !== 'start');
-  const paths = [
-    ...new Set([...starts.map(({ to }) => to), ...moves.flatMap(({ from, to }) => [from, to])]),
+  const steps = reachable(wanted);
+  const closed = closedStates(steps, chart);
+  const outline = flatOutline(withClosed(steps, closed), role, chart);
+  const notes = [
+    outline.arrows.some(({ effects }) => effects.some((one) => /^(?:send )?\(/.test(one))) &&
+      parenthesesNote,
+    wanted.length < all.length && 'Restarts are left out.',
+    tickNote(explored.model),
   ];
-  const names = namesOf(paths, chart, role);
+  return {
+    outline,
+    caption: [scopeText(explored), ...notes].filter(Boolean).join(' '),
+    parts: partOutlines(steps, closed, role, chart),
+  };
+}
+
+/**
+ * Divides the steps by the subprotocols of their events. A compound state that the normal case
+ * never visits stays open, because its subprotocol has room for it.
+ */
+function partOutlines(
+  steps: readonly RoleStep[],
+  closed: readonly string[],
+  role: string,
+  chart: ChartOutline,
+): readonly ChartOutline[] {
+  const subprotocols = Object.entries(chart.subprotocols ?? {});
+  const parts = Map.groupBy(steps, ({ cause, trigger }) =>
+    subprotocols.find(
+      ([, events]) =>
+        cause !== 'start' && events.some((event) => [event, `after ${event}`].includes(trigger)),
+    ),
+  );
+  if (parts.size < 2) return [];
+  const shared = closed.filter((path) =>
+    parts.get(undefined)!.some(({ from, to }) => isInside(from, path) || isInside(to, path)),
+  );
+  const all = withClosed(steps, shared);
+  return [undefined, ...subprotocols]
+    .filter((part) => parts.has(part))
+    .map((part) => {
+      const outline = flatOutline(withClosed(parts.get(part)!, shared), role, chart, all);
+      return renamedOutline(outline, part?.[0] ?? `${role}: normal case`);
+    });
+}
+
+/**
+ * Makes a chart of some steps.
+ *
+ * @param all - The steps of the whole automaton, so that a state has the same name in each part.
+ */
+function flatOutline(
+  steps: readonly DrawnStep[],
+  role: string,
+  chart: ChartOutline,
+  all = steps,
+): ChartOutline {
+  const starts = steps.filter(({ cause }) => cause === 'start');
+  const paths = statesIn(steps);
+  const names = namesOf(statesIn(all), chart, role);
   // Replace the dots of a path, because the automaton is flat. Keep its words, because the layout
   // recognizes failure states by name.
   const idOf = (path: string) => `${path.replaceAll('.', ' ')} ${paths.indexOf(path)}`;
@@ -85,28 +148,28 @@ export function automatonOf(
     key: role,
     parent: null,
     kind: 'compound',
-    initial: idOf(paths[0]!),
+    initial: starts.length === 0 ? null : idOf(paths[0]!),
   };
-  const mainPath = (chart.mainPath ?? []).flatMap((named) =>
+  // The main path belongs to the normal case.
+  const mainPath = (starts.length === 0 ? [] : (chart.mainPath ?? [])).flatMap((named) =>
     paths
       .filter((path) => isInside(path, named) || isInside(named, path))
       .slice(0, 1)
       .map(idOf),
   );
-  const arrows = arrowsOf(moves, chart)
+  const moves = steps.filter(({ cause }) => cause !== 'start');
+  const hasOneState = all.every(({ from, to }) => from === to || from === down);
+  const arrows = arrowsOf(moves, chart, hasOneState)
     .map((arrow) => ({ ...arrow, source: idOf(arrow.source), targets: arrow.targets.map(idOf) }))
     // The layout follows the first forward arrow of each state, so the arrows of the main path must
     // come first.
     .sort((one, other) => Number(!isOn(mainPath, one)) - Number(!isOn(mainPath, other)));
-  const notes = [
-    arrows.some(({ effects }) => effects.some((one) => /^(?:send )?\(/.test(one))) &&
-      parenthesesNote,
-    wanted.length < all.length && 'Restarts are left out.',
-  ];
-  return {
-    outline: { id: role, states: [root, ...states], arrows, mainPath },
-    caption: [scopeText(explored), ...notes].filter(Boolean).join(' '),
-  };
+  return { id: role, states: [root, ...states], arrows, mainPath };
+}
+
+/** The states of some steps. A search takes the starts first, so the initial state comes first. */
+function statesIn(steps: readonly RoleStep[]): readonly string[] {
+  return [...new Set(steps.flatMap(({ from, to }) => [from, to]))];
 }
 
 /**
@@ -123,13 +186,32 @@ export function automataOf(explored: ExploredSteps): readonly Automaton[] {
     .sort((one, other) => isSmall(one) - isSmall(other));
 }
 
-/** Lays out an automaton, and draws it with its caption. */
+/** Lays out an automaton, and draws it with its caption. Its parts stand one below the other. */
 export async function automatonPicture(
-  { outline, caption }: Automaton,
+  { outline, caption, parts }: Automaton,
   engine: LayoutEngine,
 ): Promise<Picture> {
-  const picture = chartPicture(await chartLayout(outline, engine), {}, caption);
-  return { ...picture, title: `Automaton of ${outline.id}` };
+  const drawn = parts.length === 0 ? [outline] : parts;
+  const pictures: Picture[] = [];
+  for (const part of drawn) {
+    const layout = await chartLayout(part, engine);
+    pictures.push(chartPicture(layout, {}, part === drawn.at(-1) ? caption : undefined));
+  }
+  let height = 0;
+  const content = pictures.flatMap((picture) => {
+    const top = height;
+    height += picture.height;
+    if (top === 0) return picture.content;
+    return [element('g', { transform: `translate(0 ${top})` }, picture.content)];
+  });
+  return {
+    ...pictures[0]!,
+    title: `Automaton of ${outline.id}`,
+    description: pictures.map(({ description }) => description).join(' '),
+    width: largest(pictures.map(({ width }) => width)),
+    height,
+    content,
+  };
 }
 
 /** An automaton in Mermaid, with its caption as the title. */
@@ -188,6 +270,12 @@ function scopeText({ model, distinctStates, complete, isExplored }: ExploredStep
   return `Steps read "received / sent". From all ${states} of ${name}${complete ? '' : ', within its bounds'}.`;
 }
 
+/** A timed search only has steps at whole ticks. */
+function tickNote({ time: { timeouts, tick = 1 } }: Model): string | undefined {
+  if (timeouts !== 'timed' || tick === 1) return undefined;
+  return `Time passes in ticks of ${tick} ms, so the picture may lack steps between two ticks.`;
+}
+
 /**
  * Keeps the steps whose source state is reachable from an initial state, using only the given
  * steps.
@@ -203,8 +291,8 @@ function reachable(steps: readonly RoleStep[]): readonly RoleStep[] {
   return steps.filter(({ from }) => states.has(from));
 }
 
-/** Collapses compound states until the automaton has few enough states. */
-function withFewerStates(steps: readonly RoleStep[], chart: ChartOutline): readonly DrawnStep[] {
+/** The compound states to draw as one, so that the automaton has few enough states. */
+function closedStates(steps: readonly RoleStep[], chart: ChartOutline): readonly string[] {
   const containers = chart.states
     .filter(({ path, kind }) => path !== '' && (kind === 'compound' || kind === 'parallel'))
     .map(({ path }) => ({
@@ -214,22 +302,28 @@ function withFewerStates(steps: readonly RoleStep[], chart: ChartOutline): reado
     }))
     .sort((one, other) => one.interest - other.interest || other.depth - one.depth)
     .map(({ path }) => path);
-  const countOf = (some: readonly RoleStep[]) => new Set(some.map(({ to }) => to)).size;
-  let drawn: readonly DrawnStep[] = steps;
+  const countWith = (paths: readonly string[]) =>
+    new Set(withClosed(steps, paths).map(({ to }) => to)).size;
+  const closed: string[] = [];
   for (const path of containers) {
-    if (countOf(drawn) <= statesMax) break;
-    const close = (state: string) =>
-      [...new Set(state.split(', ').map((one) => (isInside(one, path) ? path : one)))].join(', ');
-    const closed = drawn.map((step) => ({
-      ...step,
-      from: close(step.from),
-      isFromInside: step.isFromInside === true || close(step.from) !== step.from,
-      to: close(step.to),
-    }));
+    if (countWith(closed) <= statesMax) break;
     // A compound state that contains most of the chart isn't collapsed.
-    if (2 * countOf(closed) > statesMax) drawn = closed;
+    if (2 * countWith([...closed, path]) > statesMax) closed.push(path);
   }
-  return drawn;
+  return closed;
+}
+
+/** Replaces the states inside some compound states by the outermost of these. */
+function withClosed(steps: readonly RoleStep[], closed: readonly string[]): readonly DrawnStep[] {
+  const outermostFirst = closed.toSorted((one, other) => one.length - other.length);
+  const around = (leaf: string) => outermostFirst.find((path) => isInside(leaf, path)) ?? leaf;
+  const close = (state: string) => [...new Set(state.split(', ').map(around))].join(', ');
+  return steps.map((step) => ({
+    ...step,
+    from: close(step.from),
+    to: close(step.to),
+    ...(close(step.from) !== step.from && { inside: step.from }),
+  }));
 }
 
 /**
@@ -290,24 +384,18 @@ function namesOf(
   );
 }
 
-/** The steps that lead from one state to another on one trigger. */
-interface Outcome {
-  readonly from: string;
-  readonly to: string;
-  readonly trigger: string;
-  /** The guard that all steps have passed, if the role has only one state. */
-  readonly rule: string | null;
-  readonly steps: DrawnStep[];
-}
-
 /**
  * Merges the steps with the same source, target, guard and effects into one arrow. A step that
- * stays in its state is drawn without its guard, and not at all if it has no effect. The exception
- * is a role with only one state, where the guards are all there is to see.
+ * stays in its state is only drawn if it has an effect.
+ *
+ * @param hasOneState - Whether the role has only one state. Its guards are then all there is to
+ *   see, so the steps are told apart by the first guard that they pass.
  */
-function arrowsOf(steps: readonly DrawnStep[], chart: ChartOutline): readonly DrawnArrow[] {
-  const outcomes = new Map<string, Outcome>();
-  const hasOneState = steps.every(({ from, to }) => from === to || from === down);
+function arrowsOf(
+  steps: readonly DrawnStep[],
+  chart: ChartOutline,
+  hasOneState: boolean,
+): readonly DrawnArrow[] {
   const placeOf = ({ transitions }: RoleStep) =>
     chart.arrows.findIndex(({ name }) => name === transitions[0]);
   // If the role has only one state, its guards read as alternatives, so they keep the order of the
@@ -315,29 +403,31 @@ function arrowsOf(steps: readonly DrawnStep[], chart: ChartOutline): readonly Dr
   const ordered = hasOneState
     ? steps.toSorted((one, other) => placeOf(one) - placeOf(other))
     : steps;
-  for (const step of ordered) {
-    const { from, to, trigger } = step;
-    const rule = hasOneState && from === to ? guardOfStay(step, chart) : null;
-    const outcome = { from, to, trigger, rule };
-    outcomes
-      .getOrInsertComputed(JSON.stringify(outcome), () => ({ ...outcome, steps: [] }))
-      .steps.push(step);
-  }
+  const outcomes = Map.groupBy(ordered, ({ from, to, trigger, guards }) => {
+    const rule = hasOneState && from === to && guards.find(({ isTrue }) => isTrue)?.transition;
+    return JSON.stringify([from, to, trigger, rule]);
+  });
   const arrows = new Map<string, DrawnArrow>();
-  for (const outcome of outcomes.values()) {
-    const { from, to, trigger } = outcome;
+  const eventsOf = new Map<string, readonly string[]>();
+  for (const own of outcomes.values()) {
+    const { from, to, trigger } = own[0]!;
     const rivals = steps.filter(
-      (step) => step.from === from && step.trigger === trigger && step.to !== to,
+      (step) => step.from === from && step.trigger === trigger && !own.includes(step),
     );
-    const guard = from === to ? outcome.rule : conditionOf(outcome.steps, rivals, chart);
-    const rules = effectsIn(outcome.steps.map((step) => rulesOf(step, chart)));
-    const sent = effectsIn(outcome.steps.map((step) => step.sent));
+    const rules = effectsIn(own.map((step) => rulesOf(step, chart)));
+    const sent = effectsIn(own.map((step) => step.sent));
     const effects = [...rules, ...sent.map((type) => (rules.length > 0 ? `send ${type}` : type))];
-    if (from === to && effects.length === 0 && !hasOneState) continue;
-    const key = JSON.stringify([from, to, guard, effects]);
-    const triggers = [arrows.get(key)?.trigger ?? [], trigger].flat().join(' or ');
+    const isStay = from === to && !hasOneState;
+    if (isStay && effects.length === 0) continue;
+    const stay = [...rules, ...sent].every((one) => one.startsWith('(')) ? 'idle' : 'stay';
+    const condition = conditionOf(own, rivals, chart, isStay ? stay : 'move');
+    const guard = condition.kind === 'guard' ? condition.text : null;
+    const key = JSON.stringify([from, to, condition, effects]);
+    const events = [...(eventsOf.get(key) ?? []), trigger];
+    eventsOf.set(key, events);
+    const triggers = `${events.join(' or ')}${condition.kind === 'data' ? ` ${dataNote}` : ''}`;
     arrows.set(key, {
-      name: `${from} → ${to} on ${triggers}`,
+      name: `${from} → ${to} on ${triggers}${hasOneState && guard ? ` [${guard}]` : ''}`,
       kind: 'event',
       trigger: triggers,
       guard,

@@ -124,7 +124,7 @@ export function subchartsIn({ states }: Pick<ChartLayout, 'states'>): readonly S
  * Explains the signs that a chart has, in rows below it. The picture of a run has a caption
  * instead.
  */
-function legendOf({ width, height, states, arrows }: ChartLayout, { main }: ChartMarks) {
+function legendOf({ width, height, states, starts, arrows }: ChartLayout, { main }: ChartMarks) {
   if (main === undefined || arrows.length === 0) return { height: 0, content: [] };
   const runs = arrows.flatMap(({ content }) => content.lines.flatMap((one) => one.runs));
   const box = (name: string, inset: number, rx: number) =>
@@ -146,7 +146,7 @@ function legendOf({ width, height, states, arrows }: ChartLayout, { main }: Char
       states.slice(1).some(({ path }) => main.has(path)),
       [element('g', { class: 'main' }, arrow)],
     ],
-    ['initial', 'word', 20, true, [dot]],
+    ['initial', 'word', 20, starts.length > 0, [dot]],
     ['state', 'word', 40, true, [box('box', 0, 5)]],
     [
       'final',

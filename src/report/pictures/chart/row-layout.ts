@@ -284,7 +284,8 @@ function routed({ outline, root, nodes, links }: Chart, { boxes, anchors }: Grid
   const frames = nodes.filter((node) => isContainer(node) && (node !== root || !isBare(outline)));
   const starts = new Map<string, Box>();
   for (const { path, initial } of nodes.filter(({ kind }) => kind === 'compound')) {
-    const first = nodes.find((node) => node.path === initial)!;
+    const first = nodes.find((node) => node.path === initial);
+    if (first === undefined) continue;
     // Move the initial dot up if an arrow of the main path enters the state where the dot would be.
     const isTaken = links.some(
       ({ from, to, isMain }) => isMain && holds(first, to) && !holds(first, from),

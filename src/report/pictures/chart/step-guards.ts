@@ -1,6 +1,6 @@
 /**
- * Derives the condition that labels an arrow of an automaton, from the guards that the arrow's
- * steps have passed and failed.
+ * Derives the condition that labels an arrow of an automaton, from the results of the guards that
+ * the explored steps have tested.
  */
 import type { RoleStep } from '../../../check/coverage/explored-steps.ts';
 import {
@@ -8,125 +8,212 @@ import {
   type ChartOutline,
   type OutlineArrow,
 } from '../../../engine/statechart/chart-outline.ts';
-
-/** A guard, and its result in a step. */
-interface Test {
-  /**
-   * The name of the guard. The last alternative needs no guard, and then has the name of its
-   * transition.
-   */
-  readonly guard: string;
-  /** The text to show: the name of the guard, or the description of its transition. */
-  readonly text: string;
-  readonly isTrue: boolean;
-  readonly transition: OutlineArrow;
-}
+import type { TestedGuard } from '../../../engine/statechart/tested-guards.ts';
 
 /** A step whose first state may be a compound state that is drawn as one. */
 export interface DrawnStep extends RoleStep {
-  readonly isFromInside?: boolean;
+  /** The chart's own state before the step, if `from` is a compound state around it. */
+  readonly inside?: string;
+}
+
+/** When an event leads to some of its steps. */
+export type ArrowCondition =
+  | { readonly kind: 'always' }
+  | { readonly kind: 'guard'; readonly text: string }
+  /** The guards don't decide it, but code in an action does, or a history state. */
+  | { readonly kind: 'data' };
+
+/** Something that is known about a step, such as the result of a guard. */
+interface Fact {
+  /** The name of the guard, or the description of its transition. */
+  readonly text: string;
+  readonly isLater: boolean;
+  readonly isTrue: boolean;
+  /** A condition keeps the facts with the highest rank. It never has one below 0. */
+  readonly rank: number;
 }
 
 /**
- * The condition under which an event leads to these steps, and not to `rivals`. Each of the steps
- * meets it.
+ * The condition under which an event leads to some steps. Each of these steps meets it. Any other
+ * step fails it, and so does a state that ignores the event because of a guard.
  *
- * @param rivals - The steps from the same state on the same event that end elsewhere.
- * @returns Null if no guard decides.
+ * A step only tests some guards, and nothing is assumed about the others. So the condition is a
+ * disjunction in which each conjunction contradicts every other step in a guard that both test.
+ *
+ * @param rivals - The other steps from the same state on the same event.
+ * @param kind - `stay` if the steps are all those that stay in their state. They get `else` if that
+ *   is exact. `idle` if they may also have no effect, so that ignoring the event counts as one.
  */
 export function conditionOf(
   steps: readonly DrawnStep[],
   rivals: readonly DrawnStep[],
   chart: ChartOutline,
-): string | null {
-  const own = steps.map((step) => testsIn(step, chart));
-  const others = rivals.map((step) => testsIn(step, chart));
-  const isOneState = [...steps, ...rivals].every(({ isFromInside }) => isFromInside !== true);
-  const setting = { rivals: others, chart, isOneState };
-  const { tests, decides } = conjunctionOf(own, setting);
-  const [only, ...more] = tests;
-  if (rivals.length === 0 && only?.isTrue === true && more.length === 0) {
-    const spare = spareTests(only, chart);
-    return spare && joined([only, ...spare], 'or');
-  }
-  // Several guards can lead to the same state.
-  const alternatives = own.map((one) => conjunctionOf([one], setting).tests);
-  if ((decides && tests.length > 0) || alternatives.some(({ length }) => length === 0))
-    return tests.length === 0 ? null : joined(tests, 'and');
-  const texts = alternatives.map((some) =>
-    some.length > 1 ? `(${joined(some, 'and')})` : wordsOf(some[0]!, false),
+  kind: 'move' | 'stay' | 'idle',
+): ArrowCondition {
+  const all = [...steps, ...rivals];
+  const places = [...new Set(all.map(({ inside }) => inside))];
+  const factsOf = (step: DrawnStep) => [...placeFacts(step, places), ...guardFacts(step, chart)];
+  // One name can have both results in a step, such as a guard with computed parameters.
+  const knownOf = (step: DrawnStep) => factsOf(step).filter(isUncontradicted);
+  const own = steps.toSorted((one, other) => one.guards.length - other.guards.length).map(knownOf);
+  const unseen = (kind === 'idle' ? [] : unseenSteps(all, chart, kind === 'stay'))
+    .map(factsOf)
+    .filter((facts) => facts.every(isUncontradicted));
+  const others = [...rivals.map(knownOf), ...unseen];
+  if (others.length === 0) return { kind: 'always' };
+  if (kind !== 'move' && unseen.length === 0) return { kind: 'guard', text: 'else' };
+  const isExact = (facts: readonly Fact[]) =>
+    others.every((other) => facts.some((fact) => resultOf(fact, other) === !fact.isTrue));
+  const usable = own.map((facts) => facts.filter(({ rank }) => rank >= 0));
+  if (!usable.every(isExact)) return { kind: 'data' };
+  const conjunctions = withoutNeedless(
+    usable.map((facts) => withoutNeedless(facts, isExact, ({ rank }) => rank)),
+    (some) => own.every((facts) => some.some((one) => one.every((fact) => holds(fact, facts)))),
+    ({ length }) => -length,
   );
-  const distinct = [...new Set(texts)];
-  return distinct.length === 1 ? joined(alternatives[0]!, 'and') : distinct.join(' or ');
+  return { kind: 'guard', text: disjunctionText(conjunctions, [...own, ...others].flat()) };
 }
 
-interface Setting {
-  /**
-   * The guard results of each rival, which is a step from the same state on the same event that
-   * ends elsewhere.
-   */
-  readonly rivals: readonly (readonly Test[])[];
-  readonly chart: ChartOutline;
-  /**
-   * Whether all steps begin in the same state of the chart, so that they have tried the same guards
-   * first.
-   */
-  readonly isOneState: boolean;
-}
-
-/**
- * A small set of guard results that all of the steps share, and whether it rules out every step
- * that ends elsewhere.
- */
-function conjunctionOf(
-  steps: readonly (readonly Test[])[],
-  { rivals, chart, isOneState }: Setting,
-) {
-  const common = steps[0]!.filter((test) =>
-    steps.every((tests) => resultOf(test, tests) === test.isTrue),
-  );
-  const main = mainTest(common, rivals);
-  // The description of a last alternative without a guard states its whole condition.
-  if (main?.transition.guard === null) return { tests: [main], decides: true };
-  const chosen = new Set(common.filter((test) => test === main || hidesRival(test, chart)));
-  const failed: Test[] = [];
-  let decides = true;
-  for (const rival of rivals) {
-    if ([...chosen, ...failed].some((test) => excludes(test, rival))) continue;
-    const isExtra = (test: Test) => test.isTrue && resultOf(test, rival) === undefined;
-    const needed =
-      common.findLast((test) => excludes(test, rival)) ?? [...chosen, ...common].find(isExtra);
-    const implied = isOneState ? impliedFailure(steps, rival) : undefined;
-    if (needed !== undefined) chosen.add(needed);
-    else if (implied !== undefined) failed.push(implied);
-    else decides = false;
+/** Removes as many items as it can, those with the lowest rank first. The rest keep their order. */
+function withoutNeedless<Item>(
+  items: readonly Item[],
+  suffices: (some: readonly Item[]) => boolean,
+  rankOf: (item: Item) => number,
+): readonly Item[] {
+  let kept = items;
+  for (const item of items.toSorted((one, other) => rankOf(one) - rankOf(other))) {
+    const fewer = kept.filter((other) => other !== item);
+    if (suffices(fewer)) kept = fewer;
   }
-  return { tests: [...common.filter((test) => chosen.has(test)), ...failed], decides };
+  return kept;
 }
 
 /**
- * Whether the opposite result of a guard makes the chart ignore the event. A search skips such
- * steps, so there is no step to compare with.
+ * The steps in which a guard has the opposite result, if the search has none, with the guards that
+ * they are known to test. A search skips the steps that ignore their event, so these may occur.
+ *
+ * @param onlyIgnored - Whether to leave out the steps that can't ignore the event. Otherwise, the
+ *   first guard that leads to a state is part of the condition even if it never fails in this model.
  */
-function hidesRival({ isTrue, transition }: Test, chart: ChartOutline): boolean {
-  const { kind, targets, effects } = transition;
-  if (!isTrue) return targets.length + effects.length === 0;
-  return kind !== 'always' && targets.length > 0 && alternativesOf(transition, chart).length === 1;
+function unseenSteps(
+  steps: readonly DrawnStep[],
+  chart: ChartOutline,
+  onlyIgnored: boolean,
+): readonly DrawnStep[] {
+  const keyOf = ({ inside, guards }: DrawnStep) => JSON.stringify([inside, guards]);
+  const beginnings = steps.flatMap((step) =>
+    step.guards.map((_, at) => ({ ...step, guards: step.guards.slice(0, at + 1) })),
+  );
+  const seen = new Set(beginnings.map(keyOf));
+  return beginnings.flatMap((step) => {
+    const last = step.guards.at(-1)!;
+    const guards = step.guards.with(-1, { ...last, isTrue: !last.isTrue });
+    if (seen.has(keyOf({ ...step, guards }))) return [];
+    const transition = transitionOf(last, chart);
+    const next = last.isTrue ? defaultAfter(transition, chart) : transition;
+    const taken = takenBeforeLastTest(step, chart);
+    if (!taken.some(hasEffect) && (next === undefined || !hasEffect(next))) {
+      return [{ ...step, guards: [...guards, ...failedIfIgnored(step, steps, chart)] }];
+    }
+    const isFirstMove = taken.every(({ guard, targets }) => guard === null || targets.length === 0);
+    const { targets } = transition;
+    const mayEndElsewhere = targets.length > 0 && next?.targets.join() !== targets.join();
+    return isFirstMove && mayEndElsewhere && !onlyIgnored ? [{ ...step, guards }] : [];
+  });
 }
 
 /**
- * Infers a guard that the steps have failed without recording it, as happens with an `always`,
- * another region or a child state. If a rival step has passed all of their guards and one more, the
- * steps must have failed that extra guard.
+ * The guards that fail if the state of a step ignores its event: those of its `always` transitions,
+ * and those for the event. That isn't certain if a transition forbids an event, because XState then
+ * skips the other guards.
  */
-function impliedFailure(
-  steps: readonly (readonly Test[])[],
-  rival: readonly Test[],
-): Test | undefined {
-  const all = steps.flat();
-  if (all.some((test) => test.isTrue && resultOf(test, rival) !== true)) return undefined;
-  const further = rival.find((test) => test.isTrue && resultOf(test, all) !== true);
-  return further && { ...further, isTrue: false };
+function failedIfIgnored(
+  { from, inside }: DrawnStep,
+  steps: readonly DrawnStep[],
+  chart: ChartOutline,
+): readonly TestedGuard[] {
+  const forbidding = chart.arrows.filter((one) => !hasEffect(one)).map(({ kind }) => kind);
+  const leaves = (inside ?? from).split(', ');
+  const hasFailed = (tested: TestedGuard) => {
+    const { kind, source } = transitionOf(tested, chart);
+    if (forbidding.includes(kind)) return false;
+    const isActive = source === '' || leaves.some((leaf) => `${leaf}.`.startsWith(`${source}.`));
+    return kind === 'always' ? isActive : !tested.isLater;
+  };
+  return steps
+    .flatMap((other) => (other.inside === inside ? other.guards.filter(hasFailed) : []))
+    .map((tested) => ({ ...tested, isTrue: false }));
+}
+
+/** The transitions that a step has certainly chosen before it tests its last guard. */
+function takenBeforeLastTest(
+  { guards, transitions }: RoleStep,
+  chart: ChartOutline,
+): readonly OutlineArrow[] {
+  const last = guards.at(-1)!;
+  const passed = guards.slice(0, -1).filter(({ isTrue }) => isTrue);
+  const alternatives = alternativesOf(transitionOf(last, chart), chart);
+  const first = chart.arrows.filter(
+    (one) => one.name === transitions[0] && one.guard === null && !alternatives.includes(one),
+  );
+  return [...(last.isLater ? first : []), ...passed.map((one) => transitionOf(one, chart))];
+}
+
+/** A transition without a target or an action only forbids its event. */
+function hasEffect({ targets, effects }: OutlineArrow): boolean {
+  return targets.length + effects.length > 0;
+}
+
+/** In which of the states inside a compound state a step begins. */
+function placeFacts(
+  { inside }: DrawnStep,
+  places: readonly (string | undefined)[],
+): readonly Fact[] {
+  const keyOf = (path: string) => path.replaceAll(/[^,\s]*\./g, '');
+  const paths = places.filter((path) => path !== undefined);
+  const areKeysUnique = new Set(paths.map(keyOf)).size === paths.length;
+  return paths.map((path) => ({
+    text: `in ${areKeysUnique ? keyOf(path) : path}`,
+    isLater: false,
+    isTrue: path === inside,
+    rank: path === inside ? 0 : -1,
+  }));
+}
+
+/** The results of the guards that a step has tested. Of a loop, only the first round counts. */
+function guardFacts({ guards }: RoleStep, chart: ChartOutline): readonly Fact[] {
+  const rounds = Map.groupBy(guards, ({ transition, isLater }) => `${isLater} ${transition}`);
+  const firsts = [...rounds.values()].map(([first]) => first!);
+  return firsts.flatMap((tested): readonly Fact[] => {
+    const { isTrue, isLater } = tested;
+    const transition = transitionOf(tested, chart);
+    const written = guardName(transition, chart);
+    const negated = /^not ([\w$.]+)$/.exec(written)?.[1];
+    const own = {
+      text: negated ?? written,
+      isLater,
+      isTrue: isTrue === (negated === undefined),
+      rank: isTrue ? 2 : 1,
+    };
+    // The description of a last alternative without a guard says that all others have failed.
+    const later = alternativesAfter(transition, chart);
+    const last = later.find(({ guard }) => guard === null);
+    if (!last?.description || (!isTrue && last !== later[0])) return [own];
+    return [own, { text: last.description, isLater, isTrue: !isTrue, rank: isTrue ? -1 : 2 }];
+  });
+}
+
+function isUncontradicted(fact: Fact, _: number, all: readonly Fact[]): boolean {
+  return all.every((other) => !isAboutSame(fact, other) || other.isTrue === fact.isTrue);
+}
+
+/** The description of a conditional transition, or else the name or the code of its guard. */
+function guardName(transition: OutlineArrow, chart: ChartOutline): string {
+  if (transition.description && isChoice(transition, chart)) return transition.description;
+  const textOf = ({ names, guard }: OutlineArrow) => names?.guard ?? guard ?? '';
+  // Two functions without names are different guards.
+  const unnamed = chart.arrows.filter((one) => textOf(one).includes(inlineFunction));
+  return textOf(transition).replaceAll(inlineFunction, `guard${unnamed.indexOf(transition) + 1}`);
 }
 
 /**
@@ -139,35 +226,8 @@ export function rulesOf({ transitions }: RoleStep, chart: ChartOutline): readonl
     .flatMap(({ description }) => description ?? []);
 }
 
-/**
- * The guards that a step has tried, in order: before each transition, the alternatives above it
- * have failed.
- */
-function testsIn({ transitions }: RoleStep, chart: ChartOutline): readonly Test[] {
-  const tests = transitions.flatMap((name) => {
-    const taken = chart.arrows.find((arrow) => arrow.name === name);
-    if (taken === undefined) return [];
-    const alternatives = alternativesOf(taken, chart);
-    return alternatives
-      .slice(0, alternatives.indexOf(taken) + 1)
-      .flatMap((transition) => testOf(transition, transition === taken, chart) ?? []);
-  });
-  // A step can try a guard again, with another result.
-  return tests.filter((test, at) => tests.findIndex(({ guard }) => guard === test.guard) === at);
-}
-
-/**
- * The guards of the next alternatives that lead to the same state. A small model may never need
- * them.
- *
- * @returns Null if one of them has no guard.
- */
-function spareTests({ transition }: Test, chart: ChartOutline): readonly Test[] | null {
-  const alternatives = alternativesOf(transition, chart);
-  const later = alternatives.slice(alternatives.indexOf(transition) + 1);
-  const end = later.findIndex(({ targets }) => targets.join() !== transition.targets.join());
-  const tests = later.slice(0, end < 0 ? undefined : end).map((one) => testOf(one, true, chart));
-  return tests.every((test) => test !== undefined) ? tests : null;
+function transitionOf({ transition }: TestedGuard, chart: ChartOutline): OutlineArrow {
+  return chart.arrows.find(({ name }) => name === transition)!;
 }
 
 /** A transition and the others of its state for the same event, in order. */
@@ -176,6 +236,17 @@ function alternativesOf(transition: OutlineArrow, chart: ChartOutline): readonly
     ({ source, kind, trigger }) =>
       source === transition.source && kind === transition.kind && trigger === transition.trigger,
   );
+}
+
+function alternativesAfter(transition: OutlineArrow, chart: ChartOutline): readonly OutlineArrow[] {
+  const alternatives = alternativesOf(transition, chart);
+  return alternatives.slice(alternatives.indexOf(transition) + 1);
+}
+
+/** The transition that is certainly taken if this one's guard fails. */
+function defaultAfter(transition: OutlineArrow, chart: ChartOutline): OutlineArrow | undefined {
+  const [next] = alternativesAfter(transition, chart);
+  return next?.guard === null ? next : undefined;
 }
 
 /**
@@ -187,71 +258,41 @@ function isChoice(transition: OutlineArrow, chart: ChartOutline): boolean {
   return (kind === 'always' && guard !== null) || alternativesOf(transition, chart).length > 1;
 }
 
-/** The guard of a transition with its result. Undefined for a transition without a condition. */
-function testOf(transition: OutlineArrow, isTrue: boolean, chart: ChartOutline): Test | undefined {
-  const { guard, names, description, name } = transition;
-  const written = names?.guard ?? guard;
-  // Two functions without names are different guards.
-  const isUnnamed = written?.includes(inlineFunction) === true;
-  const unnamed = chart.arrows.filter((one) =>
-    (one.names?.guard ?? one.guard)?.includes(inlineFunction),
-  );
-  const place = unnamed.indexOf(transition) + 1;
-  const own = isUnnamed ? written.replaceAll(inlineFunction, `guard${place}`) : written;
-  const text = isChoice(transition, chart) && description ? description : own;
-  if (text === null) return undefined;
-  return { guard: isUnnamed ? name : (written ?? name), text, isTrue, transition };
+function isAboutSame(one: Fact, other: Fact): boolean {
+  return one.text === other.text && one.isLater === other.isLater;
+}
+
+function resultOf(fact: Fact, known: readonly Fact[]): boolean | undefined {
+  return known.find((other) => isAboutSame(fact, other))?.isTrue;
+}
+
+function holds(fact: Fact, known: readonly Fact[]): boolean {
+  return resultOf(fact, known) === fact.isTrue;
 }
 
 /**
- * The condition of a step that stays in its state: the first guard that it passed, and the failed
- * guards that would have made the chart ignore the event.
+ * Writes the facts that all conjunctions share once, before the alternatives.
+ *
+ * @param all - The facts of all steps. A guard that they test both on the event's arrival and later
+ *   gets the word `afterwards` for the later test.
  */
-export function guardOfStay(step: RoleStep, chart: ChartOutline): string | null {
-  const tests = testsIn(step, chart);
-  const passed = tests.find(({ isTrue }) => isTrue);
-  const shown = tests.filter(
-    (test) => test === passed || (!test.isTrue && hidesRival(test, chart)),
-  );
-  return shown.length === 0 ? null : joined(shown, 'and');
+function disjunctionText(conjunctions: readonly (readonly Fact[])[], all: readonly Fact[]): string {
+  const isAlone = conjunctions.flat().length === 1;
+  const wordsOf = (fact: Fact) => {
+    const isRepeated = fact.isLater && all.some((one) => one.text === fact.text && !one.isLater);
+    return isRepeated ? `${factText(fact, false)} afterwards` : factText(fact, isAlone);
+  };
+  const shared = conjunctions[0]!.filter((fact) => conjunctions.every((one) => holds(fact, one)));
+  if (conjunctions.length === 1) return shared.map(wordsOf).join(' and ');
+  const alternatives = conjunctions
+    .map((facts) => facts.filter((fact) => !holds(fact, shared)).map(wordsOf))
+    .map((words) => (words.length > 1 ? `(${words.join(' and ')})` : words[0]))
+    .join(' or ');
+  if (shared.length === 0) return alternatives;
+  return [...shared.map(wordsOf), `(${alternatives})`].join(' and ');
 }
 
-/**
- * The most informative guard that a step has passed: the last guard that a step with another target
- * hasn't passed or, without such steps, the first guard that leads to a state.
- */
-function mainTest(tests: readonly Test[], rivals: readonly (readonly Test[])[]): Test | undefined {
-  const passed = tests.filter(({ isTrue }) => isTrue);
-  if (rivals.length === 0) return passed.find(({ transition }) => transition.targets.length > 0);
-  return passed.findLast((test) => rivals.every((other) => resultOf(test, other) !== true));
-}
-
-function resultOf({ guard }: Test, tests: readonly Test[]): boolean | undefined {
-  return tests.find((test) => test.guard === guard)?.isTrue;
-}
-
-/**
- * Whether another step had the opposite result for this guard. The guard of an `always` transition
- * can also count as failed if that step doesn't list it.
- */
-function excludes(test: Test, other: readonly Test[]): boolean {
-  const result = resultOf(test, other);
-  if (result !== undefined) return result !== test.isTrue;
-  return (
-    test.isTrue &&
-    test.transition.kind === 'always' &&
-    other.every(({ transition }) => transition.targets.length === 0)
-  );
-}
-
-function joined(tests: readonly Test[], word: 'and' | 'or'): string {
-  const distinct = [
-    ...new Map(tests.map((test) => [`${test.isTrue} ${test.text}`, test])).values(),
-  ];
-  return distinct.map((test) => wordsOf(test, distinct.length === 1)).join(` ${word} `);
-}
-
-function wordsOf({ text, isTrue }: Test, isAlone: boolean): string {
+function factText({ text, isTrue }: Fact, isAlone: boolean): string {
   const isName = /^[\w$.]+(?:\([^()]*\))?$/.test(text);
   const isPhrase = /^[\w ]+$/.test(text) && !/\b(?:and|or|not)\b/.test(text);
   const isSimple = isName || (isTrue && (isPhrase || isAlone));
