@@ -73,6 +73,63 @@ it('counts wrong answers, and prints a table for a spreadsheet', async () => {
   rmSync(file);
 });
 
+it('marks what the lab has revealed, in the text and in the table for a spreadsheet', async () => {
+  const work = { attempts: 2, hints: 0, isShown: false };
+  const stages = {
+    1: { ...work, isShown: true },
+    2: { ...work, answers: ['3', '2', '6'], isSolved: true as const },
+  };
+  const file = join(folder, 'cy.json');
+  writeFileSync(file, homeworkToJson({ name: 'Cy', lessons: { interleaving: stages } }));
+  const words = ['grade', interleaving.id, file];
+  const { stdout } = await warmFaultline([...words, '--ascii']);
+  expect(stdout).toMatch(/^Cy +\. {2}o {2}x .* 0 of 5 /m);
+  expect(stdout).toContain('o solution or a move of it shown by the lab\nx wrong first answer');
+  expect(stdout.match(/answered: .*/g)).toEqual(['answered: 3']);
+  expect((await warmFaultline([...words, '--csv'])).stdout).toContain(
+    '"Cy","open","shown","wrong","open","open","0"',
+  );
+  rmSync(file);
+});
+
+it('counts copies of a file as one student, and points out other work with the same name', async () => {
+  const handedIn = mkdtempSync(join(folder, 'copies-'));
+  const answered = (name: string, answer: string) =>
+    homeworkToJson({
+      name,
+      lessons: {
+        interleaving: { 2: { attempts: 1, hints: 0, isShown: false, answers: [answer] } },
+      },
+    });
+  const files = {
+    'a.json': answered('Bob', '3'),
+    'b.json': answered('Bob', '3'),
+    'c.json': JSON.stringify(JSON.parse(answered('Bob', '3'))),
+    'd.json': answered('Cy', '3'),
+    'e.json': answered('Cy', '6'),
+  };
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(handedIn, name), text);
+  const first = join(handedIn, 'a.json');
+  const words = ['grade', interleaving.id, handedIn, first];
+  const { code, stdout } = await warmFaultline(words);
+  expect(stdout).toContain('Interleaving: 3 students');
+  expect(stdout).toContain('2 students answered: 3');
+  expect(stdout).toContain(`c.json\n    It is a copy of "${first}".`);
+  expect(stdout).toContain('e.json\n    It has the same name as');
+  expect(code).toBe(0);
+  const csv = await warmFaultline([...words, '--csv']);
+  expect(csv.stdout.match(/^"\w+"/gm)).toEqual(['"student"', '"Bob"', '"Cy"', '"Cy"']);
+  expect(csv.stderr).toContain('It is a copy of');
+  rmSync(handedIn, { recursive: true });
+});
+
+it('grades a file that an earlier version has saved', async () => {
+  const file = join(repositoryRoot, 'model-tests/saved-formats/lab/answers.json');
+  const { code, stdout } = await warmFaultline(['grade', interleaving.id, file, '--csv']);
+  expect(stdout).toContain('"Ada L.","solved","open","open","open","open","1"');
+  expect(code).toBe(0);
+});
+
 it('refuses unknown lessons, and a lesson without answers', async () => {
   const unknown = await warmFaultline(['grade', 'interleafing', folder]);
   expect(unknown).toMatchObject({ code: 2 });

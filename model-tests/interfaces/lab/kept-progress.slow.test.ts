@@ -1,8 +1,11 @@
 import { readFileSync } from 'node:fs';
 import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
-import { homeworkFromJson } from '../../../src/traces/lessons/read-homework.ts';
+import { lessonGrader } from '../../../src/traces/lessons/grade-lesson.ts';
+import type { DoStage } from '../../../src/traces/lessons/lesson.ts';
+import { homeworkFromJson, type LessonWork } from '../../../src/traces/lessons/read-homework.ts';
 import { hasBrowser } from '../../support/browser.ts';
+import { everyLesson } from '../../support/every-lesson.ts';
 import {
   catalog,
   clean,
@@ -13,6 +16,7 @@ import {
   shot,
   useLessons,
 } from '../../support/lab-browser.ts';
+import { bundledLesson, clickMove } from '../../support/lab-lessons.ts';
 
 /** The last stage of a lesson, and a stage of another one. Both are questions. */
 const quorums = '#paxos?n=quorums-intersect.4';
@@ -29,7 +33,7 @@ const sample = (name: string) =>
 describe.skipIf(!hasBrowser)('a student’s progress', () => {
   useLessons();
 
-  it('has the answers of all tabs, also in the same stage', async () => {
+  it('has the answers of all tabs, and only the first one to each question', async () => {
     const list = await opened(catalog);
     const first = await opened(quorums);
     const second = await opened(orders);
@@ -39,7 +43,7 @@ describe.skipIf(!hasBrowser)('a student’s progress', () => {
     await answer(third, '6');
     await expect
       .poll(() => answersIn(list))
-      .toEqual({ 'quorums-intersect.4': ['Two'], 'interleaving.2': ['3', '6'] });
+      .toEqual({ 'quorums-intersect.4': ['Two'], 'interleaving.2': ['3'] });
   });
 
   it('is reset only after a question, and no other tab brings it back', async () => {
@@ -88,9 +92,11 @@ describe.skipIf(!hasBrowser)('a student’s progress', () => {
 
   it('keeps the steps of a solved task when another tab shows the solution', async () => {
     const other = await opened('#ping-pong?n=interleaving.0');
-    const page = await opened('#ping-pong/together?t=0.0.1.2&n=interleaving.0');
+    const page = await opened('#ping-pong?n=interleaving.0');
+    for (const label of solutionOf('interleaving', 0)) await clickMove(page, label);
     await expect.poll(() => workIn(other)).toContain('"steps"');
     const solved = await workIn(page);
+    expect(solved).toContain('"isShown":false');
     await showMe(other);
     await other.keyboard.press('End');
     await other.locator('.go-on').waitFor();
@@ -106,6 +112,46 @@ describe.skipIf(!hasBrowser)('a student’s progress', () => {
     await page.reload();
     await showMe(page);
     expect(await workIn(page)).toBe(solved);
+  });
+
+  it('keeps a wrong or shown answer when the student clicks the revealed one', async () => {
+    const page = await opened(orders);
+    await answer(page, '3');
+    const other = await opened(quorums);
+    await showMe(other);
+    await expect.poll(() => resultsIn(page, 'quorums-intersect')).toEqual({ 5: 'shown' });
+    const before = await workIn(page);
+    await answer(page, '6');
+    await answer(other, 'Two');
+    expect([await workIn(page), await workIn(other)]).toEqual([before, before]);
+    expect(await resultsIn(page, 'interleaving')).toEqual({ 3: 'wrong' });
+  });
+
+  it.each([
+    ['interleaving', 0, 'ping-pong'],
+    ['quorums-intersect', 1, 'paxos'],
+  ])('marks a task as shown once Hint names the solution: %s', async (id, stage, spec) => {
+    const page = await opened(`#${spec}?n=${id}.${stage}`);
+    const hint = page.getByRole('button', { name: 'Hint' });
+    const { hints } = bundledLesson(id).stages[stage] as DoStage;
+    for (const words of hints) {
+      await hint.click();
+      await page.locator('.hint', { hasText: words }).waitFor();
+    }
+    expect(await resultsIn(page, id)).toEqual({});
+    while ((await page.locator('.go-on').count()) === 0) {
+      await hint.click();
+      await page.locator('.hint:has-text("Press Hint again"), .go-on').waitFor();
+      expect(await resultsIn(page, id)).toEqual({ [stage + 1]: 'shown' });
+      await hint.click();
+      await page.locator('.hint:has-text("Press Hint again")').waitFor({ state: 'detached' });
+    }
+    expect(await resultsIn(page, id)).toEqual({ [stage + 1]: 'shown' });
+  });
+
+  it('marks a task as shown if the student has chosen none of its steps', async () => {
+    const page = await opened('#ping-pong/together?t=0.0.1.2&n=interleaving.0');
+    await expect.poll(() => resultsIn(page, 'interleaving')).toEqual({ 1: 'shown' });
   });
 
   it('takes a solved task from a file, although the browser has shown the solution', async () => {
@@ -203,6 +249,18 @@ async function showMe(page: Page): Promise<void> {
 
 function workIn(page: Page): Promise<string> {
   return page.evaluate(`localStorage.getItem('${workKey}')`);
+}
+
+function solutionOf(id: string, stage: number): readonly string[] {
+  return (bundledLesson(id).stages[stage] as DoStage).solution;
+}
+
+/** The grades of the stored work in a lesson, by the number of the stage, without open stages. */
+async function resultsIn(page: Page, id: string): Promise<Readonly<Record<number, string>>> {
+  const { protocol, lesson } = everyLesson.find((one) => one.lesson.id === id)!;
+  const grades = lessonGrader(protocol, lesson)(JSON.parse(await workIn(page)) as LessonWork);
+  const begun = grades.filter(({ result }) => result !== 'open');
+  return Object.fromEntries(begun.map(({ stage, result }) => [stage, result]));
 }
 
 async function saved(page: Page, link: string): Promise<string> {

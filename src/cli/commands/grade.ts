@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { FaultlineError } from '../../base/errors.ts';
 import {
   counted,
@@ -9,7 +10,11 @@ import {
   widthOf,
   type TextOptions,
 } from '../../report/text-layout.ts';
-import { homeworkFromJson, type LessonWork } from '../../traces/lessons/read-homework.ts';
+import {
+  homeworkFromJson,
+  type Homework,
+  type LessonWork,
+} from '../../traces/lessons/read-homework.ts';
 import {
   isExercise,
   isRightAnswer,
@@ -42,6 +47,14 @@ interface RejectedFile {
   readonly problem: string;
 }
 
+/** A file with the same name and work as an earlier one. */
+interface CopiedFile {
+  /** The path of the copy. */
+  readonly file: string;
+  /** The path of the file that was graded. */
+  readonly original: string;
+}
+
 /** `faultline grade`. */
 export const gradeCommand: CommandRun<GradeInput> = async (given) => {
   const [name = '', ...paths] = given.arguments;
@@ -54,7 +67,7 @@ export const gradeCommand: CommandRun<GradeInput> = async (given) => {
   }
   const found = await findLesson(name);
   const listed = paths.map(filesIn);
-  const files = listed.flatMap((one) => one.files);
+  const files = [...new Set(listed.flatMap((one) => one.files))];
   const grades = { ...gradedFiles(found, files), notRead: listed.flatMap((one) => one.notRead) };
   const { students, rejected, unanswered } = grades;
   const { id, title } = found.lesson;
@@ -64,7 +77,7 @@ export const gradeCommand: CommandRun<GradeInput> = async (given) => {
     writeOut(`${JSON.stringify(json, undefined, 2)}\n`);
   } else if (given.options.csv === true) {
     writeOut(gradesCsv(students));
-    const left = ungradedLines(grades, textOptions(given, process.stderr)).slice(1);
+    const left = fileProblemLines(grades, textOptions(given, process.stderr)).slice(1);
     for (const line of left) writeOut(`${line}\n`, process.stderr);
   } else writeOut(gradesText(title, grades, textOptions(given)));
   if (rejected.length > 0) return exitCodes.violated;
@@ -95,7 +108,7 @@ interface AskedStage {
   readonly stage: number;
   /** The text of the stage. */
   readonly says: string;
-  /** The wrong answers, the most frequent first. */
+  /** The wrong first answers, the most frequent first. */
   readonly wrong: readonly {
     /** The text of the answer. */
     readonly answer: string;
@@ -105,8 +118,10 @@ interface AskedStage {
 }
 
 interface Grades {
-  /** The grades, with an entry for each file that could be read. */
+  /** The grades, with an entry for each file that could be read and isn't a copy. */
   readonly students: readonly GradedStudent[];
+  /** The files that repeat another file, and get no grade of their own. */
+  readonly copies: readonly CopiedFile[];
   /** The questions and tasks of the lesson. */
   readonly stages: readonly AskedStage[];
   /** The files that aren't homework, or whose steps don't solve a task. */
@@ -138,13 +153,20 @@ function gradedFiles(
   const students: GradedStudent[] = [];
   const rejected: RejectedFile[] = [];
   const unanswered: string[] = [];
-  const works: StageWorks[] = [];
+  const copies: CopiedFile[] = [];
+  const graded: { readonly file: string; readonly homework: Homework }[] = [];
   for (const file of files) {
     try {
-      const { name, lessons } = homeworkFromJson(readText(file));
+      const homework = homeworkFromJson(readText(file));
+      const original = graded.find((one) => isDeepStrictEqual(one.homework, homework));
+      if (original !== undefined) {
+        copies.push({ file, original: original.file });
+        continue;
+      }
+      const { name, lessons } = homework;
       const stages = grade(lessons);
       students.push({ file, name, stages });
-      works.push(lessons[lesson.id] ?? {});
+      graded.push({ file, homework });
       if (lessons[lesson.id] === undefined) unanswered.push(file);
       const invalid = stages.filter(({ result }) => result === 'invalid');
       if (invalid.length === 0) continue;
@@ -156,10 +178,11 @@ function gradedFiles(
       rejected.push({ file, problem: error.problem });
     }
   }
+  const works = graded.map(({ homework }) => homework.lessons[lesson.id] ?? {});
   const asked = lesson.stages.flatMap((stage, index) =>
     isExercise(stage) ? [askedStage(stage, index, works)] : [],
   );
-  return { students, stages: asked, rejected, unanswered };
+  return { students, copies, stages: asked, rejected, unanswered };
 }
 
 /** What a student has done in each stage, by its index. */
@@ -172,9 +195,9 @@ function askedStage(
 ): AskedStage {
   const counts = new Map<string, number>();
   for (const work of works) {
-    for (const answer of new Set(work[index]?.answers)) {
-      if (!isRightAnswer(stage, answer)) counts.set(answer, (counts.get(answer) ?? 0) + 1);
-    }
+    const [first] = work[index]?.answers ?? [];
+    if (first === undefined || isRightAnswer(stage, first)) continue;
+    counts.set(first, (counts.get(first) ?? 0) + 1);
   }
   const wrong = [...counts].map(([answer, students]) => ({ answer, students }));
   wrong.sort((one, other) => other.students - one.students);
@@ -198,8 +221,8 @@ function gradesCsv(students: readonly GradedStudent[]): string {
 /** The signs of the results, with and without Unicode, and their meanings. */
 const signs: Readonly<Record<StageResult, readonly [string, string, string]>> = {
   solved: ['✓', '+', 'solved'],
-  shown: ['○', 'o', 'solution shown by the lab'],
-  wrong: ['✗', 'x', 'wrong answer'],
+  shown: ['○', 'o', 'solution or a move of it shown by the lab'],
+  wrong: ['✗', 'x', 'wrong first answer'],
   open: ['·', '.', 'not done'],
   invalid: ['!', '!', 'invalid steps'],
 };
@@ -240,23 +263,31 @@ function gradesText(title: string, grades: Grades, options: TextOptions): string
         return hang('     ', `${who} answered: ${onOneLine(answer)}`, options.columns);
       }),
     ]),
-    ...ungradedLines(grades, options),
+    ...fileProblemLines(grades, options),
     '',
   ].join('\n');
 }
 
-/** The files that have no grade, after an empty line. No lines if there are none. */
-function ungradedLines({ rejected, unanswered, notRead }: Grades, { palette }: TextOptions) {
-  const ungraded = [
+/** The files that a teacher should look at, after an empty line. No lines if there are none. */
+function fileProblemLines(grades: Grades, { palette }: TextOptions) {
+  const { students, copies, rejected, unanswered, notRead } = grades;
+  const namesakes = students.flatMap(({ file, name }) => {
+    const first = students.find((one) => one.name === name)?.file;
+    const problem = `It has the same name as "${first}", but other work. Both are graded.`;
+    return first === file ? [] : { file, problem };
+  });
+  const problems = [
     ...rejected,
+    ...copies.map(({ file, original }) => ({ file, problem: `It is a copy of "${original}".` })),
+    ...namesakes,
     ...unanswered.map((file) => ({ file, problem: 'It has no answers for this lesson.' })),
     ...notRead.map((file) => ({ file, problem: 'It was not read: only *.json files are.' })),
   ];
-  if (ungraded.length === 0) return [];
+  if (problems.length === 0) return [];
   return [
     '',
     palette.bad('Look at these files:'),
-    ...ungraded.flatMap(({ file, problem }) => [
+    ...problems.flatMap(({ file, problem }) => [
       `  ${onOneLine(file)}`,
       `    ${onOneLine(problem)}`,
     ]),

@@ -67,6 +67,11 @@ export function markOwnStep(step: Step): void {
   ownSteps.add(step);
 }
 
+/** Whether the reader has chosen any step on the way to this one, in the current stage. */
+export function hasOwnSteps({ path }: Step): boolean {
+  return path.some((step) => ownSteps.has(step));
+}
+
 /**
  * Stops counting the reader's steps as work to protect, so that a lesson can replace them without
  * offering an undo.

@@ -37,7 +37,7 @@ import { currentPlace, lessonPlace, movesHere, open, type LessonPlace } from '..
 import { hidden, isFigure, isGuided, isInView, isSimple, showOnly } from '../state/layout.ts';
 import { notices, sitePath, specs } from '../state/page.ts';
 import { doneLessons, recordWork, rememberLessons } from '../state/progress.ts';
-import { releaseOwnSteps } from './discarded-runs.ts';
+import { hasOwnSteps, releaseOwnSteps } from './discarded-runs.ts';
 import { show, showPlay, writeAddress } from './open.ts';
 import { playing, playSteps, stopPlaying } from './player.ts';
 import { goTo, shownOrder } from './steps.ts';
@@ -278,23 +278,29 @@ function recordAttempt(place: LessonPlace): void {
 }
 
 /**
- * Records what the reader does, for homework. Once a stage is solved, the reader can explore it
- * without changing the record.
+ * Records what the reader does, for homework. Once a stage has an answer or a solution, the reader
+ * can explore it without changing the record.
  */
 export function record(place: LessonPlace, change: (work: StageWork) => Partial<StageWork>): void {
   const protocol = open.peek()?.loaded.protocol;
   recordWork(place.lesson.id, place.stage, (work) =>
-    protocol && isSolved(protocol, place, work) ? work : { ...work, ...change(work) },
+    protocol && isSettled(protocol, place, work) ? work : { ...work, ...change(work) },
   );
 }
 
 /**
- * Whether the reader's stored work solves a stage. The work is graded again, because the lesson may
- * have changed.
+ * Whether the reader's stored work has an answer to a stage, or a solution. A solution is checked
+ * again, because the lesson may have changed.
  */
-function isSolved(protocol: Protocol, { lesson, stage }: LessonPlace, work: StageWork): boolean {
+function isSettled(protocol: Protocol, { lesson, stage }: LessonPlace, work: StageWork): boolean {
+  if ((work.answers ?? work.steps ?? work.sets) === undefined) return false;
   const grades = lessonGrader(protocol, lesson)({ [lesson.id]: { [stage]: work } });
-  return grades.some(({ result }) => result === 'solved');
+  return grades.some(({ result }) => result !== 'open' && result !== 'invalid');
+}
+
+/** Records that the lab shows the solution of a task, or a move of it. */
+export function recordShown(place: LessonPlace): void {
+  record(place, () => ({ isShown: true }));
 }
 
 /** Records the steps or the sets that complete a task. */
@@ -309,6 +315,8 @@ effect(() => {
   untracked(() => {
     const shown = open.value;
     if (shown && isModelOfStage(shown.settings, { spec: shown.entry.name, ...place })) {
+      // The lab has played the whole run, for example as a counterexample or from a link.
+      if (!hasOwnSteps(selectedNode(shown.session))) recordShown(place);
       recordSolution(place, { steps: actionsHere.value.map(fullLabelOf) });
     }
   });
@@ -453,7 +461,7 @@ export function answerQuestion(text: string, isShown = false): void {
     ...(isFound && !work.isShown && { isSolved: true }),
     attempts: isShown ? work.attempts : work.attempts + 1,
     isShown: work.isShown || isShown,
-    answers: [...(work.answers ?? []), text],
+    answers: [text],
   }));
   if (stageNow.value?.kind === 'foresee') playSolution(place);
   else if (refutation.value !== undefined) playRefutation(place, refutation.value);

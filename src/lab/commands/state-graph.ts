@@ -20,6 +20,7 @@ import type {
   GraphOrder,
 } from '../state/worker-messages.ts';
 import { currentTrace } from './export.ts';
+import { markOwnStep } from './discarded-runs.ts';
 import { show } from './open.ts';
 import { goTo } from './steps.ts';
 import { selectedNode } from '../../traces/simulation/run.ts';
@@ -181,6 +182,7 @@ export function selectGraphState(
     return;
   }
   const isBranch = there.nodes.length > session.nodes.length && session.selected !== session.tip;
+  markOwnStep(selectedNode(there));
   show(there, 'place');
   if (isBranch) {
     tellUndoable(

@@ -154,7 +154,9 @@ export function swapWithBefore(step: number): void {
   if (shown === undefined) return;
   const swap = swapped(shown.session, step);
   if (swap.kind === 'refused') return;
-  show(swap.make(), 'place');
+  const made = swap.make();
+  markOwnStep(selectedNode(made));
+  show(made, 'place');
   tellUndoable(
     `Steps ${step - 1} and ${step} are swapped in a new branch, which reaches the same state.`,
     () => show(shown.session, 'place'),

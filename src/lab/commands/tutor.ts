@@ -8,7 +8,7 @@ import { stepWith } from '../../engine/system/steps.ts';
 import { isModelOfStage } from '../session/lessons.ts';
 import { currentPlace, lessonPlace, open } from '../state/lab.ts';
 import { askWorker } from './check.ts';
-import { beginStage, isReached, playSolution } from './lesson.ts';
+import { beginStage, isReached, playSolution, recordShown } from './lesson.ts';
 import { show } from './open.ts';
 import { playSteps, stopPlaying } from './player.ts';
 import { goToNode, takeAction } from './steps.ts';
@@ -128,6 +128,12 @@ export const moveHint = computed(() => {
   const move = from === step.depth && next ? stepWith(step.enabled, next) : undefined;
   if (move === undefined) return { kind: 'back', to: from } as const;
   return { kind: 'move', move, choice: step.enabled.indexOf(move) } as const;
+});
+
+// A hint that names a move reveals a part of the solution, whoever then makes the move.
+effect(() => {
+  const task = taskNow.value;
+  if (task !== undefined && moveHint.value?.kind === 'move') untracked(() => recordShown(task));
 });
 
 /** Shows the next move of a solution. If it is shown already, makes it. */

@@ -63,6 +63,20 @@ describe('merging work', () => {
     expect([mergeWork(shown, solved), mergeWork(solved, shown)]).toEqual([solved, solved]);
   });
 
+  it('never turns a revealed answer into a solved one', () => {
+    const second = { one: { 0: { ...answered('wrong', 'right'), isSolved: true as const } } };
+    const shown = { one: { 0: { ...answered('right', 'wrong'), isShown: true } } };
+    for (const merged of [mergeWork(second, shown), mergeWork(shown, second)]) {
+      expect(merged.one?.[0]?.isShown).toBe(true);
+    }
+  });
+
+  it('keeps a right first answer in the first place', () => {
+    const right = { one: { 0: { ...answered('right'), isSolved: true as const } } };
+    const wrong = { one: { 0: answered('wrong') } };
+    expect([mergeWork(right, wrong), mergeWork(wrong, right)]).toEqual([right, right]);
+  });
+
   it('keeps a solution that only one side has', () => {
     const begun = { one: { 0: { attempts: 2, hints: 0, isShown: false } } };
     const solved = { one: { 0: { attempts: 1, hints: 1, isShown: false, steps: ['a'] } } };

@@ -61,8 +61,8 @@ function mergeRecords<Value>(
 }
 
 function mergeStage(own: StageWork, loaded: StageWork): StageWork {
-  const answers = mergeAnswers(own.answers ?? [], loaded.answers ?? []);
   const solved = [own, loaded].find(hasOwnSolution);
+  const answers = solved?.answers ?? mergeAnswers(own.answers ?? [], loaded.answers ?? []);
   return {
     ...loaded,
     ...own,
@@ -74,8 +74,10 @@ function mergeStage(own: StageWork, loaded: StageWork): StageWork {
   };
 }
 
-function hasOwnSolution({ isShown, isSolved, steps, sets }: StageWork): boolean {
-  return !isShown && (isSolved ?? steps ?? sets) !== undefined;
+function hasOwnSolution({ isShown, isSolved, answers, steps, sets }: StageWork): boolean {
+  // In a saved file, `isSolved` may stand for a right answer that followed a wrong one.
+  const isRightAtOnce = isSolved === true && answers?.length === 1;
+  return !isShown && (isRightAtOnce || (steps ?? sets) !== undefined);
 }
 
 function mergeAnswers(own: readonly string[], loaded: readonly string[]): readonly string[] {

@@ -5,7 +5,7 @@ import type { SetsStage } from '../../traces/lessons/lesson.ts';
 import { briefActionSentence } from '../../report/step-words.ts';
 import type { Step } from '../../traces/simulation/step.ts';
 import { focusPane } from '../commands/keyboard.ts';
-import { beginStage, inWordsOfLesson, nameOfMove, record, stageKey } from '../commands/lesson.ts';
+import { beginStage, inWordsOfLesson, nameOfMove, record, recordShown, stageKey } from '../commands/lesson.ts';
 import { hintAtMove, hopelessMove, moveHint, showSolution, takeBack } from '../commands/tutor.ts';
 import { isTask } from '../session/lessons.ts';
 import { currentPlace } from '../state/lab.ts';
@@ -36,11 +36,12 @@ export function TaskHelp({ goal }: { readonly goal?: string }) {
     record(place, ({ hints }) => ({ hints: hints + 1 }));
     if (!isHopeless) presses.value = { at: stageKey(place), count: count + 1 };
     if (stage.kind === 'do' && (isHopeless || count >= stage.hints.length)) hintAtMove();
+    if (stage.kind === 'sets' && count >= stage.hints.length) recordShown(place);
     if (stage.kind === 'sets' && count > stage.hints.length)
       arrangeSets(place, stage, stage.solution);
   };
   const show = () => {
-    record(place, () => ({ isShown: true }));
+    recordShown(place);
     if (stage.kind === 'do') showSolution();
     else arrangeSets(place, stage, stage.solution);
   };

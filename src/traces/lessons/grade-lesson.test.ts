@@ -66,7 +66,7 @@ describe('lessonGrader', () => {
       resultsOf({
         0: { ...work, steps: solution },
         1: { ...work, sets: [['a'], ['a']] },
-        3: { ...work, answers: ['yes', 'no'] },
+        3: { ...work, answers: ['no'] },
       }),
     ).toEqual(['solved', 'solved', 'solved']);
   });
@@ -75,8 +75,14 @@ describe('lessonGrader', () => {
     expect(resultsOf({ 3: { ...work, answers: ['never'] } }).at(-1)).toBe('solved');
   });
 
-  it('accepts a right answer that wrong ones follow', () => {
-    expect(resultsOf({ 3: { ...work, answers: ['no', 'yes'] } }).at(-1)).toBe('solved');
+  it.each([
+    [{ answers: ['no', 'yes'] }, 'solved'],
+    [{ answers: ['yes', 'no'] }, 'wrong'],
+    [{ answers: ['yes', 'no'], isSolved: true }, 'wrong'],
+    [{ answers: ['yes', 'no'], isShown: true }, 'wrong'],
+    [{ answers: ['no', 'no'], isShown: true }, 'shown'],
+  ] as const)('counts only the first answer: %j is %s', (answered, result) => {
+    expect(resultsOf({ 3: { ...work, ...answered } }).at(-1)).toBe(result);
   });
 
   it('reports missing answers, wrong ones and shown solutions', () => {

@@ -7,9 +7,10 @@ import type { AskStage, DoStage, ForeseeStage, Lesson, SetsStage, Stage } from '
 /**
  * The result of a stage:
  *
- * - `solved`: by the student, perhaps after hints.
- * - `shown`: the lab has shown the solution.
- * - `wrong`: all answers are wrong.
+ * - `solved`: by the student, perhaps after the author's hints.
+ * - `shown`: the lab has shown the solution, or a move of it.
+ * - `wrong`: the first answer is wrong. Later ones don't count, because the lab reveals the right
+ *   answer after the first.
  * - `open`: there is no answer.
  * - `invalid`: the saved steps don't complete the task. Either the file isn't genuine, or the
  *   protocol has changed.
@@ -21,8 +22,9 @@ export interface StageGrade {
   /** Counted from 1, as in the lab. */
   readonly stage: number;
   /**
-   * `shown` means that the lab has shown the solution, `open` that there is no answer, and
-   * `invalid` that the saved steps don't complete the task.
+   * `shown` means that the lab has shown the solution or a move of it, `wrong` that the first
+   * answer is wrong, `open` that there is no answer, and `invalid` that the saved steps don't
+   * complete the task.
    */
   readonly result: StageResult;
   /** The number of the student's attempts. */
@@ -51,9 +53,9 @@ export function lessonGrader(
         return isCompletedBy(index, work.steps) ? solved : 'invalid';
       case 'ask':
       case 'foresee': {
-        const { answers = [] } = work;
-        if (answers.length === 0) return work.isShown ? 'shown' : 'open';
-        return answers.some((text) => isRightAnswer(stage, text)) ? solved : 'wrong';
+        const [first] = work.answers ?? [];
+        if (first === undefined) return work.isShown ? 'shown' : 'open';
+        return isRightAnswer(stage, first) ? solved : 'wrong';
       }
       case 'sets': {
         const [one, other] = work.sets ?? [];

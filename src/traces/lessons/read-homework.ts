@@ -9,12 +9,12 @@ const stageWork = z
   .object({
     attempts: count.describe('How often the student has answered or started the task.'),
     hints: count.describe('How many hints were shown.'),
-    isShown: z.boolean().describe('Whether the lab has shown the solution.'),
+    isShown: z.boolean().describe('Whether the lab has shown the solution, or a move of it.'),
     isSolved: z
       .literal(true)
       .exactOptional()
       .describe('Set if the student has found the right answer to a question.'),
-    answers: texts.exactOptional().describe('The answers to a question, in order.'),
+    answers: texts.exactOptional().describe('The answers to a question. The first one counts.'),
     sets: z.array(texts).readonly().exactOptional().describe('Two sets that reach the goal.'),
     steps: texts
       .exactOptional()
