@@ -25,8 +25,10 @@ async function showAddress(): Promise<void> {
     if (specs.value.length === 0) specs.value = await loadSpecs();
     const own = specs.value.find(({ path }) => path !== undefined);
     if (own !== undefined && location.hash === '' && pageState.value.kind === 'loading') {
-      // The lab was started for this protocol. A link to `#` still leads to the front page.
-      history.replaceState(null, '', `#${own.name}`);
+      // The lab was started for this protocol or its lesson. A link to `#` still leads to the front
+      // page.
+      const [lesson] = own.lessons;
+      history.replaceState(null, '', `#${own.name}${lesson ? `?n=${lesson.id}` : ''}`);
     }
     const isList = location.hash.length < 2 || location.hash === catalogLink;
     if (isList && pageState.value.kind === 'loading') {

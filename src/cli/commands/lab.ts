@@ -41,7 +41,9 @@ export const labCommand: CommandRun<LabInput> = async (given) => {
     port,
     watched?.services,
   );
-  writeOut(`The lab is at ${address}${place} (Ctrl-C stops it)\n`);
+  const [lesson] = isOwn ? (found?.lessons ?? []) : [];
+  const start = lesson === undefined ? place : `${place}?n=${lesson.id}`;
+  writeOut(`The lab is at ${address}${start} (Ctrl-C stops it)\n`);
   await new Promise((resolve) => server.once('close', resolve));
   return exitCodes.holds;
 };
