@@ -77,9 +77,17 @@ describe.skipIf(!hasBrowser)('the lessons in a class', () => {
     expect(pagesIn(pdf)).toBe(count);
     expect(pdf.toString('latin1')).toMatch(/\/MediaBox \[0 0 9(?:59|60)\.?\d* 540\]/);
     await page.emulateMedia({ media: 'screen' });
+    await page.evaluate(`window.told = new Set();
+      new MutationObserver(() => told.add(document.querySelector('.notices p')?.textContent))
+        .observe(document.body, { subtree: true, childList: true, characterData: true })`);
     const [download] = await Promise.all([
       page.waitForEvent('download'),
       page.getByRole('button', { name: 'Slides as pictures' }).click(),
+    ]);
+    await page.locator('.notices').waitFor({ state: 'detached' });
+    expect(await page.evaluate('[...told].filter(Boolean)')).toEqual([
+      'Drawing the slides…',
+      ...Array.from({ length: count }, (_, index) => `Saving slide ${index + 1} of ${count}…`),
     ]);
     expect(download.suggestedFilename()).toBe('no-majority.zip');
     const archive = readFileSync(await download.path());

@@ -1,7 +1,7 @@
 import { FaultlineError } from '../../base/errors.ts';
 import { linkOfStep, placeInCourse } from '../../traces/lessons/courses.ts';
 import { looksInLesson } from '../../traces/lessons/lesson-looks.ts';
-import { stageStart, stepsOfStage } from '../../traces/lessons/follow-lesson.ts';
+import { keptInStory, stageStart, stepsOfStage } from '../../traces/lessons/follow-lesson.ts';
 import { splitHeadline, type Lesson, type TellStage } from '../../traces/lessons/lesson.ts';
 import { modelOf } from '../../protocol/model.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
@@ -66,7 +66,7 @@ export function storyPage({ protocol, lesson, stage, path, from }: Story): strin
     because: stage.because,
     path: path.slice(from),
     looksAt: (step) => looksInLesson(lesson, step),
-    kept: stage.keeps ?? [],
+    keptAt: (step) => keptInStory(lesson, 0, step),
     course: {
       title: course?.title ?? protocol.title,
       number,

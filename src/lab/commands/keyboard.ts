@@ -1,31 +1,15 @@
-import { computed, signal } from '@preact/signals';
-import { branchOf, selectedNode } from '../../traces/simulation/run.ts';
+import { signal } from '@preact/signals';
+import { selectedNode } from '../../traces/simulation/run.ts';
 import { lessonPlace, open } from '../state/lab.ts';
-import {
-  drawStateGraph,
-  inSameView,
-  isFigure,
-  isPresented,
-  maximizedPane,
-  reveal,
-} from '../state/layout.ts';
+import { drawStateGraph, isFigure, isPresented, maximizedPane, reveal } from '../state/layout.ts';
 import { storeValue, storedValue, pageState } from '../state/page.ts';
 import { startChecking } from './check-model.ts';
 import { copyLink } from './export.ts';
-import {
-  continueStory,
-  goBackInStory,
-  listedChoices,
-  nextLessons,
-  nextStage,
-  playStory,
-  returnToStory,
-  storyNow,
-  toldStage,
-} from './lesson.ts';
+import { listedChoices, playStory, storyNow } from './lesson.ts';
 import { writeAddress } from './open.ts';
 import { canTimePass, passTime } from './pass-time.ts';
 import { play, playing } from './player.ts';
+import { advance, goBack, isAtLastStep } from './presenter.ts';
 import { goTo, takeAction } from './steps.ts';
 
 /** Whether the list of keyboard shortcuts is open. */
@@ -87,7 +71,9 @@ const panes: Readonly<Record<string, string>> = {
 export function listenToKeys(): void {
   document.addEventListener('keydown', (event) => {
     if (event.ctrlKey || event.metaKey || event.altKey || event.defaultPrevented) return;
-    if (pageState.value.kind !== 'lab' || isTyping(event.target)) return;
+    // A remote control has to work even while the list of speeds has the focus.
+    const isRemote = isPresented.value && event.key.startsWith('Page');
+    if (pageState.value.kind !== 'lab' || (isTyping(event.target) && !isRemote)) return;
     if (doKey(event)) event.preventDefault();
   });
 }
@@ -129,12 +115,6 @@ export function present(isWanted: boolean): void {
   writeAddress('place');
 }
 
-/** Whether the last step of the branch is selected. */
-export const isAtLastStep = computed(() => {
-  const session = open.value?.session;
-  return session !== undefined && selectedNode(session).depth === branchOf(session).length - 1;
-});
-
 /**
  * Starts or stops playback of a lesson's story or of the steps. At the end of a run without a
  * lesson or a violation, it lets simulated time pass.
@@ -147,25 +127,6 @@ export function playOrStop(): void {
   if (storyNow.value !== undefined) playStory();
   else if (isFree && isAtLastStep.value && !isOver) passTime();
   else play();
-}
-
-/**
- * Moves forward in the presenter view: to the next sentence of a story, the next stage, the next
- * step or the next lesson.
- */
-export function advance(): void {
-  const told = toldStage.value;
-  const [lesson] = nextLessons.value;
-  if (told !== undefined) nextStage(told);
-  else if (storyNow.value !== undefined) continueStory();
-  else if (lesson !== undefined && isAtLastStep.value) location.hash = inSameView(lesson.link);
-  else goTo({ by: 1 });
-}
-
-/** Goes back in the presenter view. */
-export function goBack(): void {
-  if (storyNow.value !== undefined) goBackInStory();
-  else if (!returnToStory()) goTo({ by: -1 });
 }
 
 function doLetter({ key, shiftKey }: KeyboardEvent): boolean {

@@ -3,6 +3,7 @@ import type { Protocol } from '../../protocol/protocol.ts';
 import type { StageWork } from '../../traces/lessons/read-homework.ts';
 import {
   isGoalReached,
+  keptInStory,
   momentOf,
   stageStart,
   startsAgain,
@@ -34,7 +35,7 @@ import {
 } from '../session/lessons.ts';
 import { shortNames } from '../session/wording.ts';
 import { currentPlace, lessonPlace, movesHere, open, type LessonPlace } from '../state/lab.ts';
-import { hidden, isFigure, isGuided, isInView, isSimple, showOnly } from '../state/layout.ts';
+import { hidden, isGuided, isInView, isSimple, showOnly } from '../state/layout.ts';
 import { notices, sitePath, specs } from '../state/page.ts';
 import { doneLessons, recordWork, rememberLessons } from '../state/progress.ts';
 import { hasOwnSteps, releaseOwnSteps } from './discarded-runs.ts';
@@ -109,14 +110,6 @@ export const storyNow = computed<StoryNow | undefined>(() => {
   };
 });
 
-/**
- * The current stage if its story has ended, so that the reader can move on. Always undefined in an
- * embedded figure, which shows only the story.
- */
-export const toldStage = computed<LessonPlace | undefined>(() =>
-  isFigure || storyNow.value?.isOver !== true ? undefined : lessonPlace.value,
-);
-
 /** The lessons to continue with, the best one first. None before the open lesson is complete. */
 export const nextLessons = computed<readonly LessonLink[]>(() => {
   const place = lessonPlace.value;
@@ -128,21 +121,6 @@ export const nextLessons = computed<readonly LessonLink[]>(() => {
     .sort(compareLessons);
   return lessonsAfter(place.lesson, spec, { listed, done: doneLessons(), site: sitePath() });
 });
-
-/**
- * Returns from the end of a lesson to the end of its story; false if the lesson does not end with
- * one.
- */
-export function returnToStory(): boolean {
-  const place = lessonPlace.value;
-  const stage = (place?.stage ?? 0) - 1;
-  if (place?.stage !== place?.lesson.stages.length || place?.lesson.stages[stage]?.kind !== 'tell')
-    return false;
-  if (storyProgress(place.lesson, stage, actionsHere.value) === undefined) return false;
-  moveTo({ lesson: place.lesson, stage });
-  writeAddress('place');
-  return true;
-}
 
 /** All actions of a story, from the initial state on. */
 const actionsOfStory = memoizeLast(({ lesson, stage }: LessonPlace, stepper: ModelStepper) => {
@@ -165,7 +143,7 @@ export function omittedInLesson(step: Step): ReadonlySet<number> | undefined {
   if (place === undefined || stage === undefined) return undefined;
   if (stage.kind === 'tell' && storyNow.value !== undefined) {
     const rest = actionsOfStory(place, step.stepper).slice(step.depth);
-    return unusedMessages(messages, rest, stage.keeps);
+    return unusedMessages(messages, rest, keptInStory(place.lesson, place.stage, step));
   }
   if (!isGuided.value) return undefined;
   return indicesAmong(messages, leftovers(place, step.stepper));
@@ -322,7 +300,8 @@ effect(() => {
   });
 });
 
-function openStage(lesson: Lesson, stage: number): void {
+/** Like {@link beginStage}, but it doesn't count as an attempt. */
+export function openStage(lesson: Lesson, stage: number): void {
   const shown = open.value;
   if (shown === undefined) return;
   const { protocol } = shown.loaded;
@@ -434,6 +413,11 @@ export const stageAnswer = computed(() => {
   const place = lessonPlace.value;
   return place && given.value.at === stageKey(place) ? given.value : undefined;
 });
+
+/** Takes the last answer off the page. The homework keeps it. */
+export function forgetAnswer(): void {
+  given.value = { at: '', text: '', isShown: false };
+}
 
 /**
  * The demonstration that the chosen answer is wrong; undefined if it is right or there is no

@@ -2,7 +2,12 @@ import { sameSlots } from '../../engine/explore/transition-system.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
 import { modelFor, settingsFor, type Settings } from '../../traces/files/link.ts';
 import { learningPath, pitfalls } from '../../traces/lessons/courses.ts';
-import { applyModelChanges, stageStart, stepsOfStage } from '../../traces/lessons/follow-lesson.ts';
+import {
+  applyModelChanges,
+  stageStart,
+  stepsOfStage,
+  storyPartAt,
+} from '../../traces/lessons/follow-lesson.ts';
 import type { DoStage, Lesson, ModelChanges, Stage } from '../../traces/lessons/lesson.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { Envelope } from '../../protocol/role.ts';
@@ -10,6 +15,7 @@ import { channelText, envelopeOf } from '../../report/step-words.ts';
 import { ModelStepper, type Enabled } from '../../traces/simulation/stepper.ts';
 import { begin, selectedNode } from '../../traces/simulation/run.ts';
 import { fitsLabel, follow } from '../../traces/simulation/script.ts';
+import type { Step } from '../../traces/simulation/step.ts';
 import { playOf, type Play } from './play.ts';
 
 /** Whether a lesson is a single task, in which the reader violates a property by hand. */
@@ -134,6 +140,31 @@ export function violationsOfStage(
   const aim = task?.kind === 'do' ? task.aim : undefined;
   const isAsked = aim === 'break' || aim === 'avoid';
   return violated.filter((name) => isAsked || !isExpected(name)).slice(0, 1);
+}
+
+/** The violated properties that a stage points out at a step. */
+export function alarmsOfStage(
+  place: Pick<StagePlace, 'lesson' | 'stage'>,
+  { model, violated }: Step,
+): readonly string[] {
+  // A lesson with a diagram shows the limits of clocks, and may run a mutation on purpose, so it
+  // points out no violations.
+  if (place.lesson.diagram !== undefined) return [];
+  const expected = model.protocol.expectationsFor(model.parameters, model);
+  return violationsOfStage(place, violated, (name) => expected[name] === 'violated');
+}
+
+/**
+ * The messages that a story has dropped in its current part, up to a step. The picture keeps them
+ * for as long as the sentence about them is shown.
+ */
+export function droppedInStory(
+  { lesson, stage }: Pick<StagePlace, 'lesson' | 'stage'>,
+  { path, depth }: Step,
+): readonly Envelope[] {
+  const { start = depth } = storyPartAt(lesson, stage, depth) ?? {};
+  const actions = path.slice(start + 1).flatMap(({ taken }) => taken?.action ?? []);
+  return actions.flatMap((action) => (action.kind === 'drop' ? envelopeOf(action) : []));
 }
 
 function isDoing(stage: Stage): stage is DoStage {

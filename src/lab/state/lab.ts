@@ -2,7 +2,7 @@ import { computed, signal } from '@preact/signals';
 import type { Lesson } from '../../traces/lessons/lesson.ts';
 import { memoizeLast } from '../../traces/simulation/memoize-last.ts';
 import { furtherMoves } from '../session/further-moves.ts';
-import { taskWith, violationsOfStage } from '../session/lessons.ts';
+import { alarmsOfStage, taskWith } from '../session/lessons.ts';
 import { violationCauses } from '../session/violations.ts';
 import { problemOf, type Offer } from './page.ts';
 import type { LoadedSpec, SpecEntry } from './spec-files.ts';
@@ -92,13 +92,8 @@ const firstStageOf = memoizeLast((lesson: Lesson): LessonPlace => ({ lesson, sta
  *
  * @param place - The stage of a lesson, by default the one that the reader is in.
  */
-export function alarmsAt({ model, violated }: Step, place = lessonPlace.value): readonly string[] {
-  if (place === undefined) return violated;
-  // A lesson with a diagram shows the limits of clocks, and may run a mutation on purpose, so it
-  // points out no violations.
-  if (place.lesson.diagram !== undefined) return [];
-  const expected = model.protocol.expectationsFor(model.parameters, model);
-  return violationsOfStage(place, violated, (name) => expected[name] === 'violated');
+export function alarmsAt(step: Step, place = lessonPlace.value): readonly string[] {
+  return place === undefined ? step.violated : alarmsOfStage(place, step);
 }
 
 /** The values read by the violated properties that the lab points out at a step. */

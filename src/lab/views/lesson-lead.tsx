@@ -3,6 +3,7 @@ import type { ComponentChildren } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { placeInCourse, teachersPage } from '../../traces/lessons/courses.ts';
 import { splitHeadline, storyParts } from '../../traces/lessons/lesson.ts';
+import { isStageOver } from '../commands/exercise.ts';
 import {
   beginStage,
   continueStory,
@@ -22,7 +23,7 @@ import { sitePath } from '../state/page.ts';
 import { Icon } from './header.tsx';
 import { headlineSize } from './headline.tsx';
 import { lessonHeading, PrintButtons } from './lesson-sheet.tsx';
-import { comparisonNow, GlossaryText, hasFoot, isStageOver, StageOutcome } from './lesson-text.tsx';
+import { comparisonNow, GlossaryText, hasFoot, StageOutcome } from './lesson-text.tsx';
 
 interface PlaceProps {
   readonly place: LessonPlace;

@@ -8,6 +8,7 @@ import {
 } from '../../traces/lessons/lesson.ts';
 import { briefOutline } from '../../report/pictures/chart/brief.ts';
 import { selectedNode } from '../../traces/simulation/run.ts';
+import { isStageOver, setsAt } from '../commands/exercise.ts';
 import {
   answerQuestion,
   beginStage,
@@ -23,10 +24,10 @@ import { doneLessons, hasHomework } from '../state/progress.ts';
 import { CourseSteps } from './courses.tsx';
 import { Icon } from './header.tsx';
 import { ContinueButton } from './lesson-lead.tsx';
-import { choiceLabel, GlossaryText, hasFoot, isStageOver, StageOutcome } from './lesson-text.tsx';
+import { choiceLabel, GlossaryText, hasFoot, StageOutcome } from './lesson-text.tsx';
 import { Pane } from './pane.tsx';
 import { SaveAnswers, StorageWarning } from './progress.tsx';
-import { setsAt, setsText } from './sets-picture.tsx';
+import { setsText } from './sets-picture.tsx';
 import { HopelessNotice, TaskHelp } from './task-help.tsx';
 
 /** The lessons about this protocol. */

@@ -1,38 +1,23 @@
-import { signal } from '@preact/signals';
+import { computed, signal } from '@preact/signals';
 import { placeInCourse } from '../../traces/lessons/courses.ts';
-import { followEndings, stepsOfStage, stepsPlanned } from '../../traces/lessons/follow-lesson.ts';
-import { splitHeadline, storyParts, type Lesson, type Stage } from '../../traces/lessons/lesson.ts';
-import { rightAnswer } from '../../traces/lessons/grade-lesson.ts';
-import { looksInLesson } from '../../traces/lessons/lesson-looks.ts';
+import { storyParts, type Lesson } from '../../traces/lessons/lesson.ts';
 import { pngOf, downloadFile } from '../commands/export.ts';
-import { inWordsOfLesson } from '../commands/lesson.ts';
-import { indicesAmong, leftoverMessages, playOfStage } from '../session/lessons.ts';
-import { deliveredMessages } from '../session/stage.ts';
-import { alarmsAt, lessonPlace, open, type LessonPlace, type OpenProtocol } from '../state/lab.ts';
+import { sheetAnswer, sheetPicture, slidesOfLesson } from '../session/handouts.ts';
+import { lessonPlace, open } from '../state/lab.ts';
 import { isPrinted } from '../state/layout.ts';
 import { notices, problemOf, specs, storedValue, storeValue } from '../state/page.ts';
 import { addressOf, loadSpec } from '../state/spec-files.ts';
-import { branchOf, selectedNode } from '../../traces/simulation/run.ts';
-import { follow } from '../../traces/simulation/script.ts';
-import { endingPicture } from '../../report/pictures/network/ending-picture.ts';
-import { drawInFlight } from '../../report/pictures/network/network-drawing.ts';
-import type { DrawingArea } from '../../report/pictures/network/network-layout.ts';
-import { inFlightPicture } from '../../report/pictures/network/network-picture.ts';
-import { unusedMessages } from '../../report/pictures/network/network-step.ts';
-import { clockRun } from '../../report/pictures/spacetime/clock-events.ts';
-import { clockPicture } from '../../report/pictures/spacetime/clock-picture.ts';
-import { slideOf, type SlideText } from '../../report/pictures/slide.ts';
-import { pictureText } from '../../report/pictures/svg.ts';
-import { briefActionSentence } from '../../report/step-words.ts';
-import type { Step } from '../../traces/simulation/step.ts';
-
-type OpenSpec = Pick<OpenProtocol, 'entry' | 'loaded'>;
+import { slideOf } from '../../report/pictures/slide.ts';
 
 /**
  * What a lesson is printed as: a sheet for students, an answer key, or these slides, which are SVG
  * documents.
  */
 const handout = signal<'sheet' | 'key' | readonly string[]>('sheet');
+// The browser's own print command must not print the last lesson's slides, or another answer key.
+computed(() => lessonPlace.value?.lesson.id).subscribe(() => (handout.value = 'sheet'));
+/** Whether slides are being drawn or saved. */
+const isExporting = signal(false);
 /** Whether the page is about to be printed. */
 const isPrepared = signal(false);
 
@@ -63,8 +48,8 @@ function printAs(wanted: typeof handout.value): void {
 const prints = {
   Sheet: () => printAs('sheet'),
   'Answer key': () => printAs('key'),
-  Slides: () => void loadDeck().then(printAs, report),
-  'Slides as pictures': () => void saveSlides().catch(report),
+  Slides: () => void exportSlides(printAs),
+  'Slides as pictures': () => void exportSlides(saveSlides),
 };
 
 /** Buttons that print the lesson as a sheet for students, an answer key, or slides. */
@@ -72,7 +57,7 @@ export function PrintButtons() {
   return (
     <>
       {Object.entries(prints).map(([name, onClick]) => (
-        <button type="button" key={name} onClick={onClick}>
+        <button type="button" key={name} disabled={isExporting.value} onClick={onClick}>
           {name}
         </button>
       ))}
@@ -116,6 +101,9 @@ export function LessonSheet() {
       </article>
     );
   }
+  const placeOf = (stage: number) => {
+    return { protocol: shown.loaded.protocol, spec: shown.entry.name, lesson, stage };
+  };
   return (
     <article class="sheet" aria-hidden="true">
       <h1>{lessonHeading(lesson)}</h1>
@@ -125,7 +113,7 @@ export function LessonSheet() {
         {lesson.stages.map((stage, index) => (
           <li key={index}>
             {isDrawn && stage.kind !== 'sets' && (
-              <img src={pictureOfStage(shown, { lesson, stage: index }, stage)} alt="" />
+              <img src={imageOf(sheetPicture(placeOf(index)))} alt="" />
             )}
             <p>{[stage, ...storyParts(stage)].map(({ say }) => say).join(' ')}</p>
             {stage.kind === 'ask' &&
@@ -138,7 +126,7 @@ export function LessonSheet() {
             {kind === 'sheet' ? (
               Array.from({ length: answerLines[stage.kind] }, (_, line) => <hr key={line} />)
             ) : (
-              <p class="answer">{answerOf(shown, { lesson, stage: index }, stage)}</p>
+              <p class="answer">{sheetAnswer(placeOf(index))}</p>
             )}
           </li>
         ))}
@@ -152,64 +140,29 @@ export function LessonSheet() {
   );
 }
 
-/** The answer to a stage, and in a second line why it is right. */
-function answerOf(shown: OpenSpec, place: LessonPlace, stage: Stage): string {
-  if (stage.kind === 'tell') return stage.because;
-  if ('answer' in stage) return `✓ ${rightAnswer(stage)}\n${stage.because}`;
-  const said = ({ taken }: Step) => taken && inWordsOfLesson(briefActionSentence(taken));
-  const parts =
-    stage.kind === 'do'
-      ? pathOf(shown, place, stage).slice(1).map(said)
-      : stage.solution.map((set) => set.join(', '));
-  return `✓ ${parts.join(' · ')}\n${stage.because}`;
-}
-
-/** The state in which a task starts, or in which a story ends. */
-function pictureOfStage(shown: OpenSpec, place: LessonPlace, stage: Stage): string {
-  const path = pathOf(shown, place, stage).slice(stage.kind === 'tell' ? -1 : 0);
-  const room = { width: 640, height: 380, isTouched: false };
-  return imageOf(pictureText(drawingOf(place, path)(room), { theme: 'light' }));
-}
-
-/**
- * Makes a function that draws a state as the lesson shows it.
- *
- * @param path - The state, and the rest of the stage.
- */
-function drawingOf(place: LessonPlace, path: readonly Step[], picks?: number) {
-  const { lesson } = place;
-  const step = path[0] as Step;
-  const stage = lesson.stages[place.stage];
-  return (room: DrawingArea) => {
-    if (lesson.diagram !== undefined) {
-      const steps = stepsPlanned(lesson, place.stage);
-      return clockPicture(clockRun(step, lesson, picks ?? stage?.picks, stage), { ...room, steps });
-    }
-    const rest = path.slice(1).flatMap(({ taken }) => taken?.action ?? []);
-    const omitted =
-      stage?.kind === 'tell'
-        ? unusedMessages(step.state.messages, rest, stage.keeps)
-        : indicesAmong(step.state.messages, leftoverMessages(place, step.stepper));
-    const picture = inFlightPicture(step, {
-      room,
-      violated: alarmsAt(step, place),
-      logs: room.width > 1000 ? 'grid' : 'beside',
-      looksAt: (one) => looksInLesson(lesson, one, place.stage),
-      omittedAt: () => new Set([...deliveredMessages(step), ...omitted]),
-    });
-    return drawInFlight(picture, lesson.title);
-  };
-}
-
-/** The state in which a stage starts, and the steps of its story or solution. */
-function pathOf({ loaded, entry }: OpenSpec, place: LessonPlace, stage: Stage): readonly Step[] {
-  const start = playOfStage({ protocol: loaded.protocol, spec: entry.name, ...place }).session;
-  const { session } = follow(start, { steps: stepsOfStage(stage) });
-  return branchOf(session).slice(selectedNode(start).depth);
-}
-
 function imageOf(svg: string): string {
   return `data:image/svg+xml,${encodeURIComponent(svg)}`;
+}
+
+/** Draws the slides and passes them on. A notice shows the progress. */
+async function exportSlides(
+  use: (slides: readonly string[]) => void | Promise<void>,
+): Promise<void> {
+  isExporting.value = true;
+  try {
+    await use(await loadDeck());
+    notices.value = [];
+  } catch (error) {
+    notices.value = [problemOf(error)];
+  } finally {
+    isExporting.value = false;
+  }
+}
+
+/** Shows a notice, and gives the browser time to paint it. */
+function showProgress(text: string): Promise<void> {
+  notices.value = [text];
+  return new Promise((resolve) => setTimeout(resolve, 20));
 }
 
 /** The slides of the whole course that the open lesson is in, or else of the lesson alone. */
@@ -218,22 +171,28 @@ async function loadDeck(): Promise<readonly string[]> {
   const shown = open.value;
   if (lesson === undefined || shown === undefined) return [];
   const course = placeInCourse(lesson.id)?.course;
-  if (course === undefined) return slidesOf(shown, lesson);
+  if (course === undefined) {
+    await showProgress('Drawing the slides…');
+    return slidesOfLesson(shown.loaded.protocol, lesson);
+  }
   const slides = [slideOf({ heading: course.topic, headline: course.title, rest: course.about })];
-  for (const step of course.steps) {
+  for (const [index, step] of course.steps.entries()) {
+    await showProgress(`Drawing the slides of lesson ${index + 1} of ${course.steps.length}…`);
     const entry = specs.value.find(({ name }) => name === step.protocol);
     const loaded = entry && (await loadSpec(addressOf(entry.module), entry.protocol));
     const own = loaded?.lessons.find(({ id }) => id === step.lesson);
-    if (entry && loaded && own) slides.push(...slidesOf({ entry, loaded }, own));
+    if (loaded && own) slides.push(...slidesOfLesson(loaded.protocol, own));
   }
   return slides;
 }
 
-/** Saves the slides as PNG files in a ZIP archive. */
-async function saveSlides(): Promise<void> {
+/** Saves slides as PNG files in a ZIP archive. */
+async function saveSlides(slides: readonly string[]): Promise<void> {
   const id = lessonPlace.value?.lesson.id ?? '';
   const files: Record<string, Uint8Array> = {};
-  for (const [index, svg] of (await loadDeck()).entries()) {
+  for (const [index, svg] of slides.entries()) {
+    // The browser paints while it converts the picture.
+    notices.value = [`Saving slide ${index + 1} of ${slides.length}…`];
     const content = new Uint8Array(await (await pngOf(svg)).arrayBuffer());
     files[`${String(index + 1).padStart(3, '0')}.png`] = content;
   }
@@ -241,45 +200,4 @@ async function saveSlides(): Promise<void> {
   // PNG files are compressed already.
   const archive = new Blob([zipSync(files, { level: 0 })], { type: 'application/zip' });
   downloadFile(`${placeInCourse(id)?.course.id ?? id}.zip`, archive);
-}
-
-function report(error: unknown): void {
-  notices.value = [problemOf(error)];
-}
-
-/**
- * The slides of a lesson, as SVG documents: its title, each sentence, task or question, each answer
- * and each ending.
- */
-function slidesOf(shown: OpenSpec, lesson: Lesson): readonly string[] {
-  const slides = lesson.stages.flatMap((stage, index) => {
-    const place = { lesson, stage: index };
-    const heading = lesson.title;
-    const path = pathOf(shown, place, stage);
-    const slide = (text: Omit<SlideText, 'heading'>, steps: number, picks?: number) =>
-      slideOf({ ...text, heading }, drawingOf(place, path.slice(steps), picks));
-    const choices = stage.kind === 'ask' ? stage.choices : [];
-    const answer = 'answer' in stage && {
-      headline: `✓ ${rightAnswer(stage)}`,
-      rest: stage.because,
-    };
-    let told = 0;
-    return [
-      slide({ ...splitHeadline(stage.say, stage.kind), choices }, 0),
-      ...storyParts(stage).map(({ say, steps, picks }) =>
-        slide(splitHeadline(say, 'tell'), (told += steps.length), picks),
-      ),
-      slide(answer || splitHeadline(stage.because, 'tell'), -1, storyParts(stage).at(-1)?.picks),
-      ...followEndings(shown.loaded.protocol, lesson, index).map((one) =>
-        slideOf(
-          { heading, headline: one.title, rest: `${one.isHarm ? '✗' : '✓'} ${one.says}` },
-          (room) => endingPicture(one, room),
-        ),
-      ),
-    ];
-  });
-  return [
-    slideOf({ heading: shown.entry.title, headline: lesson.title, rest: lesson.about }),
-    ...slides,
-  ];
 }

@@ -6,22 +6,14 @@ import { looksInLesson } from '../../traces/lessons/lesson-looks.ts';
 import { splitAtNames } from '../../report/pictures/network/colored-names.ts';
 import { huesOfNames } from '../../report/pictures/network/process-look.ts';
 import { selectedNode } from '../../traces/simulation/run.ts';
-import { isReached, refutation, stageAnswer, stageNow, storyNow } from '../commands/lesson.ts';
+import { isStageOver } from '../commands/exercise.ts';
+import { refutation, stageAnswer, stageNow } from '../commands/lesson.ts';
 import { withGlossaryWords } from '../session/wording.ts';
 import { loadMeanings, meanings } from '../state/glossary.ts';
 import { currentPlace, lessonPlace, open } from '../state/lab.ts';
 import { isGuided, isNarrow, isPresented } from '../state/layout.ts';
 import { Icon } from './header.tsx';
 import { GoalReached } from './pane.tsx';
-import { setsAt } from './sets-picture.tsx';
-
-/** Whether the story is told, the task solved or the question answered. */
-export const isStageOver = computed(() => {
-  const place = lessonPlace.value;
-  const stage = stageNow.value;
-  if (place !== undefined && stage?.kind === 'sets') return stage.goal(...setsAt(place));
-  return storyNow.value?.isOver ?? (isReached.value || stageAnswer.value !== undefined);
-});
 
 const isAnswerWrong = computed(() => {
   const stage = stageNow.value;

@@ -1,15 +1,10 @@
 import { useEffect, useMemo } from 'preact/hooks';
 import { branchOf, selectedNode } from '../../traces/simulation/run.ts';
-import { advance, goBack, isAtLastStep, present } from '../commands/keyboard.ts';
-import {
-  inWordsOfLesson,
-  isStoryPlaying,
-  nextLessons,
-  storyNow,
-  toldStage,
-} from '../commands/lesson.ts';
+import { present } from '../commands/keyboard.ts';
+import { inWordsOfLesson, isStoryPlaying, stageNow, storyNow } from '../commands/lesson.ts';
 import { passTime } from '../commands/pass-time.ts';
 import { beat, playSteps } from '../commands/player.ts';
+import { advance, canAdvance, canGoBack, goBack, isAtLastStep } from '../commands/presenter.ts';
 import { panesOfLesson } from '../session/lessons.ts';
 import { captionOf } from '../session/stage.ts';
 import { lessonPlace, type OpenProtocol } from '../state/lab.ts';
@@ -20,6 +15,7 @@ import { ActingStage } from './network-pane.tsx';
 import { Notices } from './notices.tsx';
 import { YourMove } from './panes.tsx';
 import { ScenePane } from './scene-pane.tsx';
+import { SetsPicture } from './sets-picture.tsx';
 import { ClockDiagram } from './spacetime-clocks.tsx';
 import { StageView, ViolationText } from './stage.tsx';
 import { PlayButton, SpeedChooser } from './timeline.tsx';
@@ -59,6 +55,8 @@ function Presentation({ shown }: { readonly shown: OpenProtocol }) {
   const { depth } = node;
   const end = branchOf(session).length - 1;
   const place = lessonPlace.value;
+  // A task about sets doesn't show the run, which is left over from an earlier stage.
+  const hasRun = stageNow.value?.kind !== 'sets';
   useEffect(() => {
     if (!isFigure || prefersNoMotion.value) return;
     if (storyNow.value !== undefined) isStoryPlaying.value = true;
@@ -73,9 +71,9 @@ function Presentation({ shown }: { readonly shown: OpenProtocol }) {
       </div>
       <Beside shown={shown} />
       <div class="caption">
-        <ViolationText shown={shown} />
+        {hasRun && <ViolationText shown={shown} />}
         {place !== undefined && <LessonLead place={place} />}
-        {storyNow.value === undefined && (
+        {hasRun && storyNow.value === undefined && (
           <p class="sentence">
             {depth === 0
               ? 'The initial state.'
@@ -90,7 +88,10 @@ function Presentation({ shown }: { readonly shown: OpenProtocol }) {
 
 /** The picture of the presenter view. An audience can act in it, except in a story. */
 function Picture({ shown }: { readonly shown: OpenProtocol }) {
-  if (lessonPlace.value?.lesson.diagram !== undefined) return <ClockDiagram shown={shown} />;
+  const place = lessonPlace.value;
+  const stage = stageNow.value;
+  if (place && stage?.kind === 'sets') return <SetsPicture place={place} stage={stage} />;
+  if (place?.lesson.diagram !== undefined) return <ClockDiagram shown={shown} />;
   const isWatched = isFigure || storyNow.value !== undefined;
   return isWatched ? <StageView shown={shown} /> : <ActingStage shown={shown} />;
 }
@@ -126,16 +127,13 @@ function Beside({ shown }: { readonly shown: OpenProtocol }) {
 function PresenterControls({ depth, end }: { readonly depth: number; readonly end: number }) {
   const story = storyNow.value;
   const isStory = story !== undefined;
-  const isOver = isStory
-    ? story.isOver && toldStage.value === undefined
-    : isAtLastStep.value && nextLessons.value.length === 0;
   return (
     <p class="buttons">
       <PlayButton />
-      <button type="button" disabled={depth === 0} onClick={goBack}>
+      <button type="button" disabled={!canGoBack.value} onClick={goBack}>
         Back
       </button>
-      <button type="button" disabled={isOver} onClick={advance}>
+      <button type="button" disabled={!canAdvance.value} onClick={advance}>
         Next
       </button>
       {!isStory && !isFigure && <SpeedChooser />}

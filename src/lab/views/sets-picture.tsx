@@ -1,15 +1,9 @@
-import { signal } from '@preact/signals';
 import type { SetsStage } from '../../traces/lessons/lesson.ts';
 import { setHues, setsDrawing } from '../../report/pictures/network/sets-drawing.ts';
 import { pictureElement } from '../../report/pictures/svg.ts';
-import { recordSolution, stageKey } from '../commands/lesson.ts';
+import { arrangeSets, setsAt, type Sets } from '../commands/exercise.ts';
 import type { LessonPlace } from '../state/lab.ts';
-import { keepInTab, tabValue } from '../state/page.ts';
 import { FittedPicture, PictureView } from './picture.tsx';
-
-/** The members of each of the two sets that the reader arranges. */
-type Sets = readonly [readonly string[], readonly string[]];
-const sorted = signal<{ readonly at: string; readonly sets: Sets }>({ at: '', sets: [[], []] });
 
 /** The four combinations of membership in two sets. */
 const places = [
@@ -18,23 +12,6 @@ const places = [
   [false, true],
   [false, false],
 ] as const;
-
-/** The sets as the reader has arranged them. */
-export function setsAt(place: LessonPlace): Sets {
-  if (sorted.value.at === stageKey(place)) return sorted.value.sets;
-  return JSON.parse(tabValue(`sets ${stageKey(place)}`) ?? '[[],[]]') as Sets;
-}
-
-/**
- * Arranges the sets of a stage. A solution goes into the homework, and unfinished sets survive a
- * reload.
- */
-export function arrangeSets(place: LessonPlace, stage: SetsStage, sets: Sets): void {
-  const isSolution = stage.goal(...sets);
-  keepInTab(`sets ${stageKey(place)}`, JSON.stringify(isSolution ? [[], []] : sets));
-  sorted.value = { at: stageKey(place), sets };
-  if (isSolution) recordSolution(place, { sets });
-}
 
 interface SetsPictureProps {
   readonly place: LessonPlace;

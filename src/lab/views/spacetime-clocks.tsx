@@ -15,7 +15,7 @@ import { clockPicture } from '../../report/pictures/spacetime/clock-picture.ts';
 import { pictureElement, type SvgChild } from '../../report/pictures/svg.ts';
 import { selectedNode } from '../../traces/simulation/run.ts';
 import type { Step } from '../../traces/simulation/step.ts';
-import { refutation, stageNow, storyNow } from '../commands/lesson.ts';
+import { isQuestionOpen, refutation, stageNow, storyNow } from '../commands/lesson.ts';
 import { lessonPlace, type OpenProtocol } from '../state/lab.ts';
 import { FittedPicture, drawnNumberAt } from './picture.tsx';
 
@@ -32,7 +32,8 @@ export function ClockDiagram({ shown }: { readonly shown: OpenProtocol }) {
   const at = refutation.value ?? part ?? stage;
   const [chosen, choose] = useState({ at, step: 0 });
   const given = refutation.value === undefined ? (part?.picks ?? stage?.picks) : undefined;
-  const picked = (chosen.at === at && chosen.step) || given;
+  // The shaded past and future would give away the answer to a question.
+  const picked = (chosen.at === at && chosen.step) || (isQuestionOpen.value ? 0 : given);
   const pick = (step = picked ?? 0) => choose({ at, step });
   const [pointed, point] = useState<number | undefined>(undefined);
   if (place === undefined) return null;

@@ -25,7 +25,7 @@ import { held, heldAs, isTimeWaiting } from '../commands/pass-time.ts';
 import { beat, beatMs, playing } from '../commands/player.ts';
 import { takeAction } from '../commands/steps.ts';
 import type { EnvelopeInFlight } from '../session/messages.ts';
-import { panesOfLesson } from '../session/lessons.ts';
+import { droppedInStory, panesOfLesson } from '../session/lessons.ts';
 import { deliveredMessages, spentMessages, stillPicture } from '../session/stage.ts';
 import { alarmsAt, lessonPlace, type OpenProtocol } from '../state/lab.ts';
 import { isFigure, isGuided, isNarrow } from '../state/layout.ts';
@@ -143,6 +143,7 @@ function useDrawing({ shown, flying, room }: DrawnProps) {
       looksAt: (step) => looksInLesson(place?.lesson, step, place?.stage),
       violated: isHidden ? [] : alarmsAt(node),
       words: now === undefined ? storyNow.value?.ended : undefined,
+      dropped: place && now !== 'cause' ? droppedInStory(place, node) : undefined,
       showsReply: isOperable && !isFigure,
       ignored,
     });

@@ -4,14 +4,21 @@ import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { SetsStage } from '../../traces/lessons/lesson.ts';
 import { briefActionSentence } from '../../report/step-words.ts';
 import type { Step } from '../../traces/simulation/step.ts';
+import { arrangeSets, isStageOver } from '../commands/exercise.ts';
 import { focusPane } from '../commands/keyboard.ts';
-import { beginStage, inWordsOfLesson, nameOfMove, record, recordShown, stageKey } from '../commands/lesson.ts';
+import {
+  beginStage,
+  inWordsOfLesson,
+  nameOfMove,
+  record,
+  recordShown,
+  stageKey,
+} from '../commands/lesson.ts';
 import { hintAtMove, hopelessMove, moveHint, showSolution, takeBack } from '../commands/tutor.ts';
 import { isTask } from '../session/lessons.ts';
 import { currentPlace } from '../state/lab.ts';
-import { GlossaryText, isStageOver } from './lesson-text.tsx';
+import { GlossaryText } from './lesson-text.tsx';
 import { scrollToShow } from './pane.tsx';
-import { arrangeSets } from './sets-picture.tsx';
 
 /** How often Hint was pressed, and in which stage. */
 const presses = signal({ at: '', count: 0 });

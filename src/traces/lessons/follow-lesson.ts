@@ -3,17 +3,19 @@ import type { Action } from '../../engine/system/action.ts';
 import { FaultlineError, unreachable } from '../../base/errors.ts';
 import { modelOf } from '../../protocol/model.ts';
 import type { Protocol } from '../../protocol/protocol.ts';
-import type {
-  AskStage,
-  StageComparison,
-  DoStage,
-  ComparedEnding,
-  Lesson,
-  LessonParameters,
-  ModelChanges,
-  Moment,
-  Stage,
-  TellStage,
+import {
+  storyParts,
+  type AskStage,
+  type StageComparison,
+  type DoStage,
+  type ComparedEnding,
+  type Lesson,
+  type LessonParameters,
+  type ModelChanges,
+  type Moment,
+  type Stage,
+  type StoryPart,
+  type TellStage,
 } from './lesson.ts';
 import { looksOfStage } from './lesson-looks.ts';
 import { branchOf } from '../simulation/run.ts';
@@ -283,6 +285,29 @@ export function storyProgress(
     current: whole.slice(0, ends[parts - 1] ?? start.length),
     next: next === undefined ? undefined : whole.slice(0, next),
   };
+}
+
+/** The labels of the messages that a story keeps in the picture at a step. */
+export function keptInStory(lesson: Lesson, stage: number, { depth }: Step): readonly string[] {
+  const ofPart = storyPartAt(lesson, stage, depth)?.part.keeps ?? [];
+  return [...(lesson.stages[stage]?.keeps ?? []), ...ofPart];
+}
+
+/**
+ * The part of a story that has the step with this number, and the number of steps before that part.
+ * Undefined if the step is not in the story.
+ */
+export function storyPartAt(
+  lesson: Lesson,
+  stage: number,
+  depth: number,
+): { readonly part: StoryPart; readonly start: number } | undefined {
+  let start = stageStart(lesson, stage).steps.length;
+  for (const part of storyParts(lesson.stages[stage])) {
+    if (start < depth && depth <= start + part.steps.length) return { part, start };
+    start += part.steps.length;
+  }
+  return undefined;
 }
 
 /**

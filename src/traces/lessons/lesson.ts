@@ -71,7 +71,7 @@ interface AnyStage {
   /**
    * In a lesson with a `diagram`, the number of the step (from 1) that is selected until the
    * learner selects another. By default, the latest step. With 0, nothing is selected or shaded at
-   * first.
+   * first. A question has no shading until it is answered.
    */
   readonly picks?: number;
   /**
@@ -173,6 +173,8 @@ export interface StoryPart {
    * `deliver vote* server2 → server1`.
    */
   readonly steps: readonly string[];
+  /** Messages to keep in the picture during this part only, in addition to the stage's `keeps`. */
+  readonly keeps?: readonly string[];
   /**
    * The step to select in the diagram during this part of the story, in place of the stage's
    * `picks`.

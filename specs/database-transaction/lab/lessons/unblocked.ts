@@ -49,6 +49,7 @@ export const unblocked = lesson<typeof roles>({
         {
           say: 'Bank A asks for the decision but gets no reply. Both accounts stay locked. With a single coordinator, this could last for hours.',
           steps: ['timeout decisionTimeout at shard1'],
+          keeps: ['decisionRequest* → coordinator1'],
         },
         {
           say: 'A new leader finds the decision and tells the banks. The coordinator led a group of servers, and a majority has its log.',

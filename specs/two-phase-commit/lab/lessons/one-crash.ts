@@ -29,10 +29,12 @@ export const oneCrash = lesson<typeof roles>({
             'deliver prepare coordinator → participant2',
             'stimulus chooseYes at participant2',
           ],
+          keeps: ['yes * → coordinator'],
         },
         {
           say: 'Before it can decide, the coordinator crashes.',
           steps: ['crash coordinator'],
+          keeps: ['yes * → coordinator'],
         },
         {
           say: "Bank A asks the others what was decided. The coordinator can't reply.",

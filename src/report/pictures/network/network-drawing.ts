@@ -64,6 +64,7 @@ export function drawInFlight(picture: InFlightPicture, title: string): Picture {
       element('g', { 'data-thing': id, transform: moveTo(center) }, content),
     ),
     ...dots,
+    ...droppedElements(picture, surface),
     ...refusal,
     ...picture.harms,
     ...words,
@@ -115,6 +116,7 @@ function descriptionOf(picture: InFlightPicture): string {
     ...links.map(({ from, to, label }) => `${nameOf(from)} to ${nameOf(to)}: ${label || 'a line'}`),
     ...loops.map(({ label, around: ids }) => `${label}: ${ids.map(nameOf).join(', ')}`),
     ...channels.map(({ from, to, messages }) => `From ${from} to ${to}: ${messages.join(', ')}`),
+    ...(picture.details.dropped ?? []).map((message) => `Lost: ${channelText(message)}`),
     ...(channels.length === 0 ? ['No message is in flight'] : []),
     ...(reply === undefined ? [] : [reply.text]),
   ];
@@ -229,15 +231,31 @@ function travelerElement(picture: InFlightPicture, one: PlacedEnvelope, surface:
   const labeled = isUnlabeled ? undefined : isRunning ? 'type' : 'phrase';
   const own = { ...one, messages: [] };
   if (picture.step.taken?.action.kind === 'drop') {
-    const d = `M${pathPoint(centerOf(one))}m-11-11l22 22m0-22l-22 22`;
-    return element('g', {}, [
-      flightElement(own, surface, { kind: 'traveler fades', labeled }),
-      element('path', { class: 'spark', d }),
-    ]);
+    return crossedOut(flightElement(own, surface, { kind: 'traveler fades', labeled }), one);
   }
   const { bend, end } = one.way;
   const arrived = { ...own, ...boxAround(toward(end, bend, 8), one), behind: bend };
   return flightElement(arrived, surface, { from: centerOf(one), kind: 'traveler', labeled });
+}
+
+/** Draws the dropped messages where they were lost. */
+function droppedElements(picture: InFlightPicture, surface: Surface): readonly SvgElement[] {
+  return (picture.details.dropped ?? []).flatMap((message) => {
+    const way = wayOf(picture, message);
+    if (way === undefined) return [];
+    const dot = {
+      ...drawnMessage(picture.step, message, picture.looks),
+      ...placeDot(way, surface),
+      text: `${onOneLine(message.type)} (lost)`,
+      messages: [],
+    };
+    return crossedOut(flightElement(dot, surface, { labeled: 'type' }), dot);
+  });
+}
+
+function crossedOut(drawn: SvgElement, dot: Box): SvgElement {
+  const d = `M${pathPoint(centerOf(dot))}m-11-11l22 22m0-22l-22 22`;
+  return element('g', {}, [drawn, element('path', { class: 'spark', d })]);
 }
 
 /** Draws a message that has bounced off its blocked route and is no longer in flight. */

@@ -51,6 +51,8 @@ export interface InFlightDetails extends FrameOptions {
   /** Whether messages go without labels, as in a figure that runs by itself. */
   readonly isUnlabeled?: boolean | undefined;
   readonly words?: UserWords | undefined;
+  /** Messages that the network has dropped, to draw crossed out on their routes. */
+  readonly dropped?: readonly Envelope[] | undefined;
   /**
    * Whether a corner of the picture shows the last reply to a client that isn't modeled as a
    * process.

@@ -60,7 +60,7 @@ export function traceHtml(trace: Trace, { spec, property }: AboutTrace): string 
   const drawn = {
     repeated: cycle === undefined ? [] : steps.slice(cycle.start).map(({ taken }) => taken.action),
     violated: property?.verdict === 'violated' ? [property.name] : [],
-    kept: lateMessages(run.at(-1)),
+    keptAt: () => lateMessages(run.at(-1)),
   };
   return playerHtml({
     title: protocol.title,
@@ -169,7 +169,7 @@ interface Drawn extends Pick<InFlightDetails, 'looksAt' | 'violated'> {
   /** The actions that repeat forever after the last step. */
   readonly repeated?: readonly Action[];
   /** Messages to show although no step uses them, such as `vote* server2 → *`. */
-  readonly kept?: readonly string[];
+  readonly keptAt?: (step: Step) => readonly string[];
   /** The requests and replies of users, by the number of the step after which they are shown. */
   readonly users?: ReadonlyMap<number, UserWords>;
 }
@@ -179,11 +179,13 @@ interface Drawn extends Pick<InFlightDetails, 'looksAt' | 'violated'> {
  * and then the resulting state.
  */
 function picturesOf(run: readonly Step[], room: DrawingArea, options: Drawn) {
-  const { repeated = [], kept = [], users, looksAt } = options;
+  const { repeated = [], keptAt, users, looksAt } = options;
   const first = run[0]?.depth ?? 0;
   const actions = run.slice(1).flatMap(({ taken }) => taken?.action ?? []);
-  const omittedAt = ({ state, depth }: Step) =>
-    unusedMessages(state.messages, [...actions.slice(depth - first), ...repeated], kept);
+  const omittedAt = (step: Step) => {
+    const rest = [...actions.slice(step.depth - first), ...repeated];
+    return unusedMessages(step.state.messages, rest, keptAt?.(step));
+  };
   return run.map((step, index) => {
     const violated = step === run.at(-1) ? options.violated : undefined;
     const details = { room, run, looksAt, omittedAt, violated, words: users?.get(index) };
@@ -229,18 +231,18 @@ export interface StoryToTell {
   readonly path: readonly Step[];
   readonly looksAt: (step: Step) => StateLooks;
   /** Messages to show although the story doesn't use them, such as `vote* server2 → *`. */
-  readonly kept: readonly string[];
+  readonly keptAt: (step: Step) => readonly string[];
   readonly course: NonNullable<PlayerPage['course']>;
 }
 
 /** Writes a story as one HTML file that tells it offline, one sentence at a time. */
 export function storyHtml(story: StoryToTell): string {
-  const { title, path, kept, parts, says, because, looksAt, course } = story;
+  const { title, path, keptAt, parts, says, because, looksAt, course } = story;
   let end = 0;
   const ends = parts.map((part) => (end += part.steps));
   const users = new Map(parts.map((part, index) => [ends[index] ?? 0, part]));
   const films = rooms.story.map((room) => {
-    const drawn = picturesOf(path, room, { kept, users, looksAt });
+    const drawn = picturesOf(path, room, { keptAt, users, looksAt });
     return [0, ...ends].map((last, index) =>
       drawn.slice((ends[index - 2] ?? index - 1) + 1, last + 1).flat(),
     );
