@@ -194,7 +194,7 @@ export function violatedFor(seed: number): ReadonlySet<string> {
 }
 
 /** What the search by rounds proves, and for which properties it has a counterexample. */
-export function byRounds(seed: number, hasUnions = true) {
+export function byRounds(seed: number, hasUnions?: false) {
   const model = modelOf(randomProtocol(seed));
   const fields = new Map(model.processes.map(({ role: name }) => [name, ['round']]));
   const run = new RoundRun(model, { fields, hasUnions });

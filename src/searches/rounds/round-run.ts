@@ -22,8 +22,8 @@ export interface RoundOptions {
   readonly roundsMax?: number | undefined;
   /** The fields that count rounds. By default, the search finds them. */
   readonly fields?: RoundFields;
-  /** Whether to begin with unions. By default, the search only drops them after a false alarm. */
-  readonly hasUnions?: boolean;
+  /** By default, the search only does without unions after an alarm that has no run. */
+  readonly hasUnions?: false | undefined;
 }
 
 /** The rounds in which no open property has an alarm. */
@@ -36,6 +36,8 @@ interface Completed {
 
 /** How many paths to the alarms of a property are tried at a time. */
 const pathsMax = 20;
+/** Other properties wait this many expansions, a few seconds, for a search without unions. */
+const retryExpansionsMax = 1_000_000;
 
 /** Decides properties round by round, in slices. See `whyNoRounds` for the models that it can check. */
 export class RoundRun {
@@ -58,11 +60,11 @@ export class RoundRun {
   readonly #options: RoundOptions;
   readonly #earlier = { expansions: 0, moves: 0 };
   readonly #work: Pausable<void>;
-  #hasUnions: boolean;
+  /** The properties whose alarms may come from unions, each with the reason for giving it up. */
+  readonly #retried = new Map<string, string>();
 
   constructor(model: Model, options: RoundOptions = {}) {
     this.#options = options;
-    this.#hasUnions = options.hasUnions ?? true;
     this.system = new System(model);
     const { stateSlots } = this.system;
     // Without a channel, nothing would record that a property reads the messages in flight.
@@ -130,6 +132,18 @@ export class RoundRun {
     for (const name of names) if (this.claims.open.delete(name)) this.obstacle ??= obstacle;
   }
 
+  get #hasUnions(): boolean {
+    return this.#options.hasUnions ?? this.claims.open.isDisjointFrom(this.#retried);
+  }
+
+  /** Gives up the retried properties if the search without unions holds up the others. */
+  #endsRetry(search: RoundSearch): boolean {
+    const isCostly = !this.#hasUnions && search.expansionCount > retryExpansionsMax;
+    if (!isCostly || this.claims.open.isSubsetOf(this.#retried)) return false;
+    for (const [name, obstacle] of this.#retried) this.#giveUp(obstacle, [name]);
+    return this.#hasUnions;
+  }
+
   *#attempt(search: RoundSearch, model: RoundModel): Pausable<void> {
     const { open } = this.claims;
     do {
@@ -137,21 +151,21 @@ export class RoundRun {
       let confirmAt = 0;
       for (const round = search.finishRound(); round.next().done !== true;) {
         yield;
+        if (this.#endsRetry(search)) return;
         if (search.alarms.size === 0 || search.expansionCount < confirmAt) continue;
         if (!search.isOutdated) yield* this.#confirmAlarms(search, model);
         if (open.size === 0) return;
         confirmAt = 2 * search.expansionCount;
       }
       if (search.isOutdated) return;
-      const pathless = yield* this.#confirmAlarms(search, model);
-      // An alarm to which no single path leads may come from the unions.
-      const retried = search.hasUnions ? pathless : [];
-      this.#hasUnions &&= retried.length === 0;
+      yield* this.#confirmAlarms(search, model);
       const max = search.current.moves.round;
       const round = Number.isFinite(max) ? ` in round ${max}` : '';
-      const lost = [...search.alarms.keys()].filter((name) => !retried.includes(name));
-      this.#giveUp(`it can neither rule out nor show a violation${round}`, lost);
-      if (open.size === 0 || search.isOutdated || retried.length > 0) return;
+      const obstacle = `it can neither rule out nor show a violation${round}`;
+      for (const name of search.alarms.keys())
+        if (search.hasUnions) this.#retried.set(name, obstacle);
+        else this.#giveUp(obstacle, [name]);
+      if (open.size === 0 || search.isOutdated || search.hasUnions !== this.#hasUnions) return;
       this.claims.askAgain();
       if (max > this.completed.max) this.completed = { max, count: search.rounds.length - 1 };
       yield;
@@ -159,9 +173,7 @@ export class RoundRun {
     this.isComplete = true;
   }
 
-  /** Looks for a run to each property's alarms. Returns the properties for which it found no path. */
-  *#confirmAlarms(search: RoundSearch, model: RoundModel): Pausable<readonly string[]> {
-    const pathless: string[] = [];
+  *#confirmAlarms(search: RoundSearch, model: RoundModel): Pausable<void> {
     for (const [name, alarms] of [...search.alarms]) {
       const runs = new AlarmRuns(this.system, model, name);
       let pathCount = 0;
@@ -175,9 +187,7 @@ export class RoundRun {
         if (path !== undefined) pathCount += 1;
         if (trace !== undefined || pathCount === pathsMax) break;
       }
-      if (pathCount === 0) pathless.push(name);
     }
-    return pathless;
   }
 
   *#addTrace(name: string, found: Trace): Pausable<void> {
