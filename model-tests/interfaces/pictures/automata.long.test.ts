@@ -234,6 +234,19 @@ describe("The automaton of a user's chart", () => {
       ['b: go [odd]', 'c: go [not odd]'],
     ],
     [
+      'code inside a negation',
+      [{ guard: not(({ context }) => context.count < 1 || context.count > 1), target: 'b' }],
+      ['b: go [not (context.count < 1 || context.count > 1)]'],
+    ],
+    [
+      'one guard twice, with different computed parameters',
+      {
+        guard: and([not({ type: 'is', params: () => 0 }), { type: 'is', params: () => 1 }]),
+        target: 'b',
+      },
+      ['b: go [not is#1 and is#2]'],
+    ],
+    [
       'two ways to one state',
       [{ guard: 'odd', target: 'choice' }, 'c'],
       ['b: go [odd and big]', 'c: go [not odd or not big]'],
@@ -303,6 +316,18 @@ describe("The automaton of a user's chart", () => {
     );
     expect(drawn(protocolOf(chart), 'own').arrows.toSorted()).toEqual(
       expected.map((arrow) => `a → ${arrow}`),
+    );
+  });
+
+  it('tells two timers with the same delay apart', () => {
+    const region = { initial: 'on', states: { on: { after: { 5: 'off' } }, off: {} } };
+    const chart = createMachine({
+      type: 'parallel',
+      on: { go: {} },
+      states: { a: region, b: region },
+    });
+    expect(drawn(protocolOf(chart), 'own').arrows).toContain(
+      'a.on, b.on → a.off, b.on: after 5 [timer of a.on]',
     );
   });
 

@@ -490,18 +490,42 @@ export function isTimerEffect(effect: unknown): boolean {
 
 /** Describes a guard briefly: by its name, by the guards that it combines, or by its code. */
 export function guardText(guard: unknown, read: ReadCode = () => undefined): string {
-  if (typeof guard !== 'function') return namedText(guard);
-  const { guards, stateValue } = guard as unknown as BuiltIn;
-  const inside = guards?.map((one) => {
-    const text = guardText(one, read);
-    return isCombined(one) ? `(${text})` : text;
-  });
-  if (inside !== undefined) {
-    const combinator = combinatorOf(guard);
+  const computed = Map.groupBy(new Set(operandsIn(guard).filter(hasComputedParams)), namedText);
+  const textOf = (part: unknown): string => {
+    if (typeof part !== 'function') {
+      // One name with different parameters stands for different conditions.
+      const alike = computed.get(namedText(part)) ?? [];
+      const index = alike.length > 1 ? alike.indexOf(part) : -1;
+      return index < 0 ? namedText(part) : `${namedText(part)}#${index + 1}`;
+    }
+    const { guards, stateValue } = part as unknown as BuiltIn;
+    if (stateValue !== undefined) return `in ${stateText(stateValue)}`;
+    if (guards === undefined) return functionText(part, read);
+    const combinator = combinatorOf(part)!;
+    const inside = guards.map((one) => {
+      const text = textOf(one);
+      return isCombined(one) || looserOperators[combinator].test(text) ? `(${text})` : text;
+    });
     return combinator === 'not' ? `not ${inside.join(' ')}` : inside.join(` ${combinator} `);
-  }
-  if (stateValue !== undefined) return `in ${stateText(stateValue)}`;
-  return functionText(guard, read);
+  };
+  return textOf(guard);
+}
+
+/** The operators in code that would seem to apply after a combinator, if there were no parentheses. */
+const looserOperators = {
+  and: /^(?!not ).*(?:\|\|| \?)/,
+  or: /^(?!not ).* \?/,
+  not: /[|&<>]|==| \?/,
+} satisfies Record<Combinator, RegExp>;
+
+/** The guards inside `and`, `or` and `not`, at any depth. */
+function operandsIn(guard: unknown): readonly unknown[] {
+  const { guards } = typeof guard === 'function' ? (guard as Partial<BuiltIn>) : {};
+  return guards?.flatMap(operandsIn) ?? [guard];
+}
+
+function hasComputedParams(guard: unknown): boolean {
+  return isRecord(guard) && typeof guard.params === 'function';
 }
 
 function isCombined(guard: unknown): boolean {

@@ -52,7 +52,12 @@ export function conditionOf(
 ): ArrowCondition {
   const all = [...steps, ...rivals];
   const places = [...new Set(all.map(({ inside }) => inside))];
-  const factsOf = (step: DrawnStep) => [...placeFacts(step, places), ...guardFacts(step, chart)];
+  const timers = [...new Set(all.flatMap((step) => timerStateOf(step, chart) ?? []))];
+  const factsOf = (step: DrawnStep) => [
+    ...timerFacts(timerStateOf(step, chart), timers),
+    ...placeFacts(step, places),
+    ...guardFacts(step, chart),
+  ];
   // One name can have both results in a step, such as a guard with computed parameters.
   const knownOf = (step: DrawnStep) => factsOf(step).filter(isUncontradicted);
   const own = steps.toSorted((one, other) => one.guards.length - other.guards.length).map(knownOf);
@@ -164,6 +169,22 @@ function hasEffect({ targets, effects }: OutlineArrow): boolean {
   return targets.length + effects.length > 0;
 }
 
+/** Which of several states with timers of the same name has started the timer of a step. */
+function timerFacts(own: string | undefined, states: readonly string[]): readonly Fact[] {
+  return states.map((state) => ({
+    text: `timer of ${state === '' ? 'the chart' : state}`,
+    isLater: false,
+    isTrue: state === own,
+    rank: state === own ? 0 : -1,
+  }));
+}
+
+/** The state whose `after` causes a step. Undefined for other steps. */
+function timerStateOf({ transitions, guards }: RoleStep, chart: ChartOutline): string | undefined {
+  const names = [...transitions, ...guards.map(({ transition }) => transition)];
+  return chart.arrows.find(({ kind, name }) => kind === 'after' && names.includes(name))?.source;
+}
+
 /** In which of the states inside a compound state a step begins. */
 function placeFacts(
   { inside }: DrawnStep,
@@ -212,8 +233,9 @@ function guardName(transition: OutlineArrow, chart: ChartOutline): string {
   if (transition.description && isChoice(transition, chart)) return transition.description;
   const textOf = ({ names, guard }: OutlineArrow) => names?.guard ?? guard ?? '';
   // Two functions without names are different guards.
-  const unnamed = chart.arrows.filter((one) => textOf(one).includes(inlineFunction));
-  return textOf(transition).replaceAll(inlineFunction, `guard${unnamed.indexOf(transition) + 1}`);
+  const earlier = chart.arrows.slice(0, chart.arrows.indexOf(transition));
+  let count = earlier.map(textOf).join().split(inlineFunction).length - 1;
+  return textOf(transition).replaceAll(inlineFunction, () => `guard${(count += 1)}`);
 }
 
 /**
