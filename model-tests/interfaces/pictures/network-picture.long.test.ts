@@ -235,7 +235,7 @@ describe('the drawing', () => {
     expect(height).toBe(layout.height + 18 * problems.length);
   });
 
-  it('aligns logs in a grid, and shows the end of long ones', () => {
+  it('aligns logs in a grid, and shows long ones whole', () => {
     const logs = (lengths: Readonly<Record<string, number>>) => {
       const items = (length = 0) =>
         Array.from({ length }, (_, at) => ({ text: `e${at + 1}`, isSettled: at === 0 }));
@@ -249,7 +249,15 @@ describe('the drawing', () => {
     const [one = [], other] = logs({ server1: 3, server2: 2 });
     expect(one.map(({ kind }) => kind)).toEqual(['entry committed', 'entry', 'entry']);
     expect(other).toEqual(one.slice(0, 2));
-    expect(logs({ server1: 30 })[0]?.at(-1)?.text).toBe('e30');
+    for (const [length, room] of [
+      [9, { ...phone, width: 808, height: 400 }],
+      [60, phone],
+    ] as const) {
+      const items = Array.from({ length }, () => ({ text: 'a' }));
+      const looks = looking(() => ({ cells: { kind: 'log', items } }));
+      const svg = svgOf(after(2), { ...looks, logs: 'grid', room });
+      expect(svg.match(/class="entry/g)).toHaveLength(length * after(2).state.processes.length);
+    }
   });
 
   it('leaves a stranger out of the loop around a quorum', () => {

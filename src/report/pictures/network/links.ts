@@ -168,7 +168,7 @@ function linkElement(link: DrawnLink, line: readonly Point[], surface: Surface):
 
 /**
  * Draws faint lines between processes that communicate, except where a link or a partition is
- * drawn.
+ * drawn. Two roles get all their lines or none, because a single missing line would read as a cut.
  */
 export function networkElement({
   things,
@@ -184,23 +184,49 @@ export function networkElement({
       .filter(({ id }) => partners.has([one.id, id].sort().join()))
       .map((other) => [one, other] as const),
   );
-  const lines = (pairs.length > (layout.orbit === undefined ? 12 : 3) ? [] : pairs).flatMap(
-    ([one, other]) => {
-      const owners = one.owned.map(({ owner }) => ({ from: one.id, to: owner }));
-      const isLinked = [...links, ...owners].some(({ from, to }) =>
-        [one.id, other.id].every((id) => id === from || id === to),
-      );
-      const line = [edgeOf(one, other.center, 6), edgeOf(other, one.center, 6)] as const;
+  const isJoinedOtherwise = (one: PlacedProcess, other: PlacedProcess) => {
+    const owners = one.owned.map(({ owner }) => ({ from: one.id, to: owner }));
+    return [...links, ...owners].some(({ from, to }) =>
+      [one.id, other.id].every((id) => id === from || id === to),
+    );
+  };
+  const wanted = (pairs.length > (layout.orbit === undefined ? 12 : 3) ? [] : pairs).filter(
+    ([one, other]) =>
+      !isJoinedOtherwise(one, other) &&
+      (partition === undefined || !separates(partition, one.id, other.id)),
+  );
+  const byRoles = Map.groupBy(wanted, ([one, other]) => `${one.role} ${other.role}`);
+  const lines = [...byRoles.values()].flatMap((own) => {
+    const clear = own.flatMap(([one, other]) => {
       const others = things.flatMap((third) =>
         third === one || third === other ? [] : third.boxes,
       );
-      const isCut = partition !== undefined && separates(partition, one.id, other.id);
-      return isLinked || isCut || apart(...line) < 24 || crosses(line, others)
-        ? []
-        : `M${line.map(pathPoint).join('L')}`;
-    },
-  );
-  return element('path', { class: 'orbit', d: lines.join('') });
+      return linesBetween(one, other)
+        .filter((line) => !crosses(line, others))
+        .slice(0, 1);
+    });
+    return clear.length === own.length ? clear.filter((line) => apart(...line) >= 24) : [];
+  });
+  const d = lines.map((line) => `M${line.map(pathPoint).join('L')}`).join('');
+  return element('path', { class: 'orbit', d });
+}
+
+/**
+ * The straight lines that can join two processes, best first: from center to center, and then
+ * between the sides that face each other, which passes a neighbor in the same row or column.
+ */
+function linesBetween(one: PlacedProcess, other: PlacedProcess): (readonly [Point, Point])[] {
+  const a = one.center;
+  const b = other.center;
+  const sidesOf = (thing: PlacedProcess, { x, y }: Point, towards: Point) => [
+    edgeOf(thing, { x: towards.x, y }, 6),
+    edgeOf(thing, { x, y: towards.y }, 6),
+  ];
+  const ends = sidesOf(other, b, a);
+  const facing = sidesOf(one, a, b)
+    .map((start, index) => [start, ends[index]!] as const)
+    .filter((line) => !crosses(line, [one, other]));
+  return [[edgeOf(one, b, 6), edgeOf(other, a, 6)], ...facing];
 }
 
 /**

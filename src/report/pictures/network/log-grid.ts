@@ -27,59 +27,107 @@ interface GridRoom extends Dimensions {
   readonly partition: Partition | undefined;
 }
 
-const top = 50;
+/** The height of the title and the legend. */
+const headHeight = 26;
+/** The height of the row that numbers the entries. */
+const numbersHeight = 24;
 const crackHeight = 14;
+/** The least height of a row that can be read. */
+const pitchMin = 30;
 
 /**
- * Draws the logs of peers in a grid, aligned by entry, with a title and a legend. A partition is
- * drawn across the grid. Long logs show only their end. The grid exceeds the available height only
- * if its rows would otherwise be unreadable.
+ * Draws whole logs of peers in a grid, aligned by entry, with a title and a legend. A partition is
+ * drawn across the grid. Long logs continue in further bands below, like the staves of a score.
+ * When the height is used up, the cells get narrower. The grid exceeds the available height only if
+ * the rows of a single band would otherwise be unreadable.
  */
 export function logGrid(peers: readonly DrawnThing[], room: GridRoom): Piece {
   const { width, partition } = room;
   const sideOf = ({ id }: DrawnThing) => partitionSides(partition, id).join();
-  const sides = [...new Set(peers.map(sideOf))];
-  const rows = sides.flatMap((side) => peers.filter((peer) => sideOf(peer) === side));
-  const pitch = Math.floor(Math.max(30, Math.min(52, (room.height - top - 14) / rows.length)));
-  const face = pitch < 36 ? typefaces.strong : typefaces.name;
-  const names = Math.min(width / 3, Math.max(...rows.map(({ name }) => spanOf(name, face))));
-  const logs = rows.map((row) => logOf(row)?.items ?? []);
+  const sides = [...Map.groupBy(peers, sideOf).values()];
+  const logs = peers.map((row) => logOf(row)?.items ?? []);
   const longest = Math.max(...logs.map(({ length }) => length));
   const widest = Math.max(0, ...logs.flat().map(({ text }) => spanOf(text, typefaces.name)));
+  const nameWidths = peers.map(({ name }) => spanOf(name, typefaces.name));
+  const names = Math.min(width / 3, Math.max(...nameWidths));
+  const free = width - names - 30;
+  const readable = Math.max(1, Math.floor(free / Math.max(24, Math.min(90, widest + 12))));
+  const extra = numbersHeight + crackHeight * Math.max(1, sides.length - 1);
+  const bandsMax = Math.floor((room.height - headHeight) / (extra + pitchMin * peers.length));
+  const bands = Math.max(1, Math.min(bandsMax, Math.ceil(longest / readable)));
+  const usual = Math.min(readable, 6, Math.floor(free / 48));
+  const count = Math.max(1, usual, Math.ceil(longest / bands));
+  const rowRoom = ((room.height - headHeight) / bands - extra) / peers.length;
+  const pitch = Math.floor(Math.max(pitchMin, Math.min(52, rowRoom)));
+  const bandHeight = extra + pitch * peers.length;
+  const size = pitch < 40 || widest > 24 || free / count < 30 ? 15 : 18;
+  const isOneWay = partition?.oneWay === true;
+  const drawn = Array.from({ length: bands }, (_, index) => {
+    const band = { width, names, count, first: index * count, pitch, size, isOneWay };
+    const transform = moveTo({ x: 0, y: headHeight + index * bandHeight });
+    return element('g', { transform }, bandElements(sides, band));
+  });
+  const content = [headElement(room), ...drawn];
+  return { kind: 'logs', width, height: headHeight + bands * bandHeight, content };
+}
+
+/** A part of the grid that shows the same range of entries for each peer. */
+interface Band {
+  readonly width: number;
+  /** The width of the names of the peers. */
+  readonly names: number;
+  /** The index of its first entry, and the number of its entries. */
+  readonly first: number;
+  readonly count: number;
+  /** The height of a row. */
+  readonly pitch: number;
+  /** The font size of an entry. */
+  readonly size: number;
+  readonly isOneWay: boolean;
+}
+
+/** @param sides - The peers, grouped by their side of a partition. */
+function bandElements(sides: readonly (readonly DrawnThing[])[], band: Band): SvgElement[] {
+  const { width, names, first, count, pitch, size, isOneWay } = band;
   const left = names + 30;
-  const most = Math.max(1, Math.floor((width - left) / Math.max(36, Math.min(90, widest + 22))));
-  const count = Math.min(most, Math.max(longest, Math.min(6, Math.floor((width - left) / 48))));
-  const first = Math.max(0, longest - count);
-  const column = Math.floor((width - left + 4) / count);
+  const exact = (width - left + 4) / count;
+  const column = exact < 12 ? exact : Math.floor(exact);
   const places = Array.from({ length: count }, (_, at) => left + at * column);
-  const cell = { y: 0, width: column - 5, height: pitch - 5 };
-  const size = pitch < 40 || widest > 24 ? 15 : 18;
-  const tops = rows.map((row, at) => top + at * pitch + sides.indexOf(sideOf(row)) * crackHeight);
-  const rowElements = rows.map((row, at) => {
+  const cell = { y: 0, width: column - Math.min(5, column / 8), height: pitch - 5 };
+  const face = pitch < 36 ? typefaces.strong : typefaces.name;
+  const rowElement = (row: DrawnThing, top: number) => {
     const y = cell.height / 2;
     const sign = row.isUp ? (row.isFrozen ? 'snow' : row.icon) : 'power';
-    return element('g', { class: 'log', transform: moveTo({ x: 0, y: tops[at] ?? 0 }) }, [
+    return element('g', { class: 'log', transform: moveTo({ x: 0, y: top }) }, [
       textAt(cutTo(row.name, names, face), { x: 0, y }, face, row.isUp ? '' : 'soft'),
       ...(sign ? [iconAt(sign, { x: names + 14, y }, 16, row.isUp ? '' : 'bad')] : []),
       ...places.map((x, index) => {
-        const entry = logs[at]?.[first + index];
-        return entry === undefined
-          ? element('circle', { class: 'vacant', cx: x + cell.width / 2, cy: y, r: 2.5 })
-          : cellElement(entry, { ...cell, x }, size);
+        const entry = logOf(row)?.items[first + index];
+        if (entry === undefined) {
+          const r = Math.min(2.5, column / 4);
+          return element('circle', { class: 'vacant', cx: x + cell.width / 2, cy: y, r });
+        }
+        // A cell without room for a letter still shows its hue, and whether it is committed.
+        const shown = cell.width < 14 ? { ...entry, text: '', note: '', replaces: '' } : entry;
+        return cellElement(shown, { ...cell, x }, size);
       }),
     ]);
+  };
+  const rows = sides.flatMap((side, index) => {
+    const top = numbersHeight + sides.slice(0, index).flat().length * pitch + index * crackHeight;
+    const line = [0, width].map((x) => ({ x, y: top - crackHeight / 2 - 2 }));
+    return [
+      ...side.map((row, at) => rowElement(row, top + at * pitch)),
+      ...(index === 0 ? [] : [crackElement({ points: jagged(line, 0.35), oneWay: isOneWay }, 3)]),
+    ];
   });
-  const cracks = sides.slice(1).map((side) => {
-    const y = (tops[rows.findIndex((row) => sideOf(row) === side)] ?? 0) - crackHeight / 2 - 2;
-    const line = [0, width].map((x) => ({ x, y }));
-    return crackElement({ points: jagged(line, 0.35), oneWay: partition?.oneWay === true }, 3);
+  const every = Math.ceil((spanOf(String(first + count), typefaces.small) + 4) / column);
+  const numbers = places.flatMap((x, index) => {
+    const at = { x: x + cell.width / 2, y: numbersHeight / 2 };
+    const number = String(first + index + 1);
+    return index % every === 0 ? textAt(number, at, typefaces.small, 'mid soft') : [];
   });
-  const numbers = places.map((x, index) => {
-    const at = { x: x + cell.width / 2, y: top - 12 };
-    return textAt(String(first + index + 1), at, typefaces.small, 'mid soft');
-  });
-  const content = [headElement(room), element('g', {}, numbers), ...rowElements, ...cracks];
-  return { kind: 'logs', width, height: top + rows.length * pitch + crackHeight, content };
+  return [element('g', {}, numbers), ...rows];
 }
 
 function headElement({ width }: GridRoom): SvgElement {

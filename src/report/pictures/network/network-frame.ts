@@ -97,8 +97,8 @@ export function frameOf(step: Step, options: FrameOptions, isOutgrown = false): 
 }
 
 /**
- * The pairs of processes that communicate, given some messages and links. If a process talks to the
- * only process of a role, its peers are assumed to do so too.
+ * The pairs of processes that communicate, given some messages and links. If a process talks to
+ * every process of a role, its peers are assumed to do so too.
  */
 function partnersOf(
   things: readonly DrawnThing[],
@@ -108,8 +108,12 @@ function partnersOf(
     const role = things.find((thing) => thing.id === id)?.role;
     return things.flatMap((thing) => (thing.role === role ? thing.id : []));
   };
-  const joined = (one: string, other: string) =>
-    (peersOf(other).length === 1 ? peersOf(one) : [one]).map((id) => [id, other].sort().join());
+  const keyOf = (one: string, other: string) => [one, other].sort().join();
+  const seen = new Set(pairs.map(({ from, to }) => keyOf(from, to)));
+  const joined = (one: string, other: string) => {
+    const isToAll = peersOf(other).every((id) => seen.has(keyOf(one, id)));
+    return (isToAll ? peersOf(one) : [one]).map((id) => keyOf(id, other));
+  };
   return new Set(pairs.flatMap(({ from, to }) => [...joined(from, to), ...joined(to, from)]));
 }
 
