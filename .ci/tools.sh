@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The programs that some tests need: SPIN and lbt to compare counts and automata, Chromium for the lab, and real servers.
+# The programs that some tests need: SPIN and lbt to compare counts and automata, Chromium and Firefox for the lab, and real servers.
 # A test is skipped if its program is missing.
 #
 #   .ci/tools.sh install    installs them from Debian's or Ubuntu's packages, as far as it can
@@ -8,7 +8,7 @@ set -euo pipefail
 
 areToolsInstalled() {
   local tool
-  for tool in spin gcc lbt jq openssl script setpriv java chromium-headless-shell redis-server etcd nats-server; do
+  for tool in spin gcc lbt jq openssl script setpriv java chromium-headless-shell firefox-esr redis-server etcd nats-server; do
     command -v "$tool" || return 1
   done
   ls /usr/share/java/zookeeper.jar /usr/lib/postgresql/*/bin/initdb /usr/sbin/mariadbd
@@ -17,7 +17,7 @@ areToolsInstalled() {
 installTools() {
   if areToolsInstalled; then return; fi
   command -v apt-get >/dev/null ||
-    { echo 'No apt-get: going on without SPIN, lbt, Chromium and servers.'; return; }
+    { echo 'No apt-get: going on without SPIN, lbt, browsers and servers.'; return; }
   local root=()
   if ((EUID != 0)); then root=(sudo --non-interactive); fi
   local install=("${root[@]}" apt-get install --yes --no-install-recommends)
@@ -27,6 +27,7 @@ installTools() {
   # A page costs half the time in Chromium without windows, which not every Debian has by itself.
   "${install[@]}" chromium-headless-shell || command -v chromium || "${install[@]}" chromium ||
     echo 'Could not install Chromium: going on without it.'
+  "${install[@]}" firefox-esr || echo 'Could not install Firefox: going on without it.'
   installServers
 }
 
