@@ -5,6 +5,7 @@ import {
   drawStateGraph,
   inSameView,
   isFigure,
+  isFilterWanted,
   isPresented,
   maximizedPane,
   reveal,
@@ -25,7 +26,7 @@ import {
 } from './lesson.ts';
 import { writeAddress } from './open.ts';
 import { canTimePass, passTime } from './pass-time.ts';
-import { play, playing } from './player.ts';
+import { play, playing, stopPlaying } from './player.ts';
 import { goTo, takeAction } from './steps.ts';
 
 /** Whether the list of keyboard shortcuts is open. */
@@ -192,7 +193,7 @@ function doLetter({ key, shiftKey }: KeyboardEvent): boolean {
     case 'l':
       return done(() => void copyLink());
     case '/':
-      return done(() => document.getElementById('filter')?.focus());
+      return done(focusFilter);
     case '?':
       return done(() => {
         helpIsOpen.value = !helpIsOpen.value;
@@ -214,6 +215,16 @@ export function focusPane(id: string): void {
   heading?.focus();
   if (isRevealed && document.activeElement !== heading) requestAnimationFrame(() => focusPane(id));
   else heading?.scrollIntoView({ block: 'nearest' });
+}
+
+/** Lists the actions, and focuses their filter. There is no list while time passes. */
+function focusFilter(): void {
+  if (playing.value === 'time') stopPlaying();
+  isFilterWanted.value = true;
+  reveal('actions');
+  const focus = () => document.getElementById('filter')?.focus();
+  focus();
+  requestAnimationFrame(focus);
 }
 
 function isTyping(target: EventTarget | null): boolean {

@@ -12,26 +12,24 @@ import { show } from './open.ts';
 import { isHarm, keepOn, playing, playMs, seed, speed, stopPlaying } from './player.ts';
 
 /**
- * Why a message stays in flight while time passes: it is `delayed` until the reader delivers it, or
- * `dropped` for good.
+ * The texts of the messages in flight that the reader holds back from automatic delivery. This only
+ * chooses among the model's runs, so it isn't a step.
  */
-export type Held = 'delayed' | 'dropped';
+export const held = signal<ReadonlySet<string>>(new Set());
 
-/**
- * The messages in flight that the reader holds back from automatic delivery, keyed by their texts.
- */
-export const held = signal<ReadonlyMap<string, Held>>(new Map());
-
-/** What the reader has done to a message; undefined if it arrives by itself. */
-export function heldAs(message: Envelope): Held | undefined {
-  return held.value.get(channelText(message));
+/** Whether the reader holds a message back. */
+export function isHeld(message: Envelope): boolean {
+  return held.value.has(channelText(message));
 }
 
-/** Holds a message back while time passes, or lets it go again. */
-export function holdBack(message: Envelope, how: Held): void {
-  const text = channelText(message);
-  const others = [...held.value].filter(([one]) => one !== text);
-  held.value = new Map(heldAs(message) === how ? others : [...others, [text, how]]);
+/** Holds a message back while time passes. */
+export function holdBack(message: Envelope): void {
+  held.value = new Set([...held.value, channelText(message)]);
+}
+
+/** Lets a message arrive by itself again. */
+export function releaseMessage(message: Envelope): void {
+  if (isHeld(message)) held.value = held.value.difference(new Set([channelText(message)]));
 }
 
 /**
@@ -87,11 +85,9 @@ export function passTime(): void {
   bounced.value = [];
   const time = new PassingTime({
     fraction: () => random.fraction(),
-    isHeld: (message) => heldAs(message) !== undefined,
-    // If a dropped message is sent again, release it: the reader dropped only the earlier copy. The
-    // first call only catches up on earlier steps.
+    isHeld,
+    // The first call only catches up on earlier steps.
     onSent: (message) => {
-      if (!isFirst && heldAs(message) === 'dropped') holdBack(message, 'dropped');
       if (isFirst || isNewStep || last === undefined || !isBlocked(last, message)) return;
       const id = (bounced.value.at(-1)?.id ?? 0) + 1;
       bounced.value = [...bounced.value.slice(1 - bouncesMax), { id, message }];
@@ -135,7 +131,6 @@ export function passTime(): void {
 /** Forgets the held messages that are no longer in flight. */
 function forgetArrived({ state }: Step): void {
   if (held.value.size === 0) return;
-  const inFlight = new Set(state.messages.map(channelText));
-  const kept = [...held.value].filter(([text]) => inFlight.has(text));
-  if (kept.length < held.value.size) held.value = new Map(kept);
+  const kept = held.value.intersection(new Set(state.messages.map(channelText)));
+  if (kept.size < held.value.size) held.value = kept;
 }

@@ -1,15 +1,17 @@
 import { signal } from '@preact/signals';
-import { actionStyles } from '../../report/step-words.ts';
+import { actionStyles, envelopeOf } from '../../report/step-words.ts';
 import { settingsOf, type BudgetName, type Settings } from '../../traces/files/link.ts';
 import type { TraceFile } from '../../traces/files/trace-file.ts';
 import { ModelStepper, type Enabled } from '../../traces/simulation/stepper.ts';
-import { cutsOff, refusalText } from '../session/faults.ts';
+import { refusalText } from '../session/faults.ts';
 import { withAllRepairs, withFurtherMove, type FurtherMove } from '../session/further-moves.ts';
+import type { MainMove } from '../session/main-moves.ts';
 import { swapped } from '../session/swap.ts';
 import { furtherHere, movesHere, open, type OpenModel, type OpenProtocol } from '../state/lab.ts';
 import { announcement, notices, problemOf, tellUndoable } from '../state/page.ts';
 import { markOwnStep, offerReturn } from './discarded-runs.ts';
-import { show, showPlay } from './open.ts';
+import { show, showPlay, type AddressKind } from './open.ts';
+import { releaseMessage } from './pass-time.ts';
 import { playing, stopPlaying } from './player.ts';
 import {
   begin,
@@ -32,6 +34,20 @@ import { hasClocks } from '../../protocol/model.ts';
 
 const branchNotice = 'This is a new branch. Your earlier steps are kept under Branches.';
 
+/** Does what a button stands for. A disabled button says why it does nothing. */
+export function makeMove(move: MainMove): void {
+  switch (move.kind) {
+    case 'step':
+      return takeAction(move.choice);
+    case 'fault':
+      return allowAndTake(move.name, move.isWanted, move.wall);
+    case 'repair':
+      return repairAll();
+    case 'disabled':
+      notices.value = [move.title];
+  }
+}
+
 /** Takes the move with this index in {@link movesHere}. */
 export function takeAction(choice: number): void {
   const shown = open.value;
@@ -47,6 +63,7 @@ export function takeAction(choice: number): void {
   if (playing.value !== 'time') stopPlaying();
   const next = take(session, choice, taken);
   markOwnStep(selectedNode(next));
+  if (taken.action.kind === 'deliver') releaseMessage(envelopeOf(taken.action));
   const isBranch = next.nodes.length > session.nodes.length && session.selected !== session.tip;
   show(next, isBranch ? 'place' : 'step');
   if (isBranch) {
@@ -63,7 +80,7 @@ function takeFurther(shown: OpenProtocol, further: FurtherMove): void {
 }
 
 /** Repairs all failures that the protocol can repair, and says which remain. */
-export function repairAll(): void {
+function repairAll(): void {
   const shown = open.value;
   if (shown === undefined) return;
   if (playing.value !== 'time') stopPlaying();
@@ -111,15 +128,6 @@ export function allowAndTake(
   }
 }
 
-/**
- * Partitions the network between a process and all the others. If the model doesn't allow it, the
- * model is changed first.
- */
-export function cutOffProcess(id: string): void {
-  const model = open.value?.model;
-  if (model) allowAndTake('partition', ({ action }) => cutsOff(action, id, model), [id]);
-}
-
 /** The indices of the moves in the order in which they are listed and numbered. */
 export function shownOrder({ model }: OpenProtocol): readonly number[] {
   const kinds = Object.keys(actionStyles);
@@ -145,7 +153,13 @@ export function goTo(where: { readonly step: number } | { readonly by: number })
   if (session === undefined) return;
   stopPlaying();
   const depth = 'step' in where ? where.step : selectedNode(session).depth + where.by;
-  show(selectStep(session, depth));
+  showOtherStep(session, selectStep(session, depth), 'step');
+}
+
+/** Selects another step, and closes the notices, which are about the step that the reader leaves. */
+function showOtherStep(before: Run, next: Run, how: AddressKind): void {
+  if (next.selected !== before.selected) notices.value = [];
+  show(next, how);
 }
 
 /** Swaps a step with the one before it, in a new branch, if the model allows it. */
@@ -164,7 +178,7 @@ export function swapWithBefore(step: number): void {
 /** Selects any node of the tree. */
 export function goToNode(id: number): void {
   const session = open.value?.session;
-  if (session !== undefined) show(select(session, id), 'place');
+  if (session !== undefined) showOtherStep(session, select(session, id), 'place');
 }
 
 /** Starts in an initial state. */

@@ -4,6 +4,7 @@ import {
   budgetOf,
   faultKinds,
   isCounted,
+  isInScope,
   isMessageFault,
   repairOf,
   type FaultKind,
@@ -86,11 +87,33 @@ export function whyNoFailureOf(
  * Says that a failure isn't possible even with a higher budget, and which roles it is limited to.
  */
 export function refusalText(model: Model, name: BudgetName): string {
-  const { kind } = linkedBudgets.find((one) => one.name === name)!;
-  const { roles = [], processes = [] } = budgetOf(model, kind) ?? {};
-  const scope = [...roles, ...processes].join(', ');
-  const limit = ` In this model, ${faultKinds[kind].noun[1]} are limited to: ${scope}.`;
-  return `This is not possible now.${scope === '' ? '' : limit}`;
+  return `This is not possible now. ${scopeLimitText(model, name)}`.trim();
+}
+
+/**
+ * Explains why no budget lets a failure affect a process; undefined if it can. A failure of a
+ * message counts at its receiver.
+ */
+export function whyOutOfScope(model: Model, name: BudgetName, id: string): string | undefined {
+  const process = model.processes.find((one) => one.id === id)!;
+  const scope = budgetOf(model, kindOfBudget(name)) ?? {};
+  return isInScope(scope, process) ? undefined : scopeLimitText(model, name);
+}
+
+/** A sentence on the processes that a failure is limited to. Empty if it has no limit. */
+function scopeLimitText(model: Model, name: BudgetName): string {
+  const kind = kindOfBudget(name);
+  const { roles, processes } = budgetOf(model, kind) ?? {};
+  if (roles === undefined && processes === undefined) return '';
+  const scope = [...(roles ?? []), ...(processes ?? [])].join(', ');
+  const [, failures] = faultKinds[kind].noun;
+  return scope === ''
+    ? `This protocol doesn’t model ${failures}.`
+    : `In this model, ${failures} are limited to: ${scope}.`;
+}
+
+function kindOfBudget(name: BudgetName): FaultKind {
+  return linkedBudgets.find((one) => one.name === name)!.kind;
 }
 
 /** A failure that a model can allow, with its budget. */

@@ -1,13 +1,15 @@
 import type { MessageActionKind } from '../../engine/system/action-table.ts';
+import { isLossReport } from '../../protocol/loss-reports.ts';
 import type { Model } from '../../protocol/model.ts';
 import type { Envelope } from '../../protocol/role.ts';
-import { shareQueue } from '../../protocol/server.ts';
+import { networkBetween, shareQueue } from '../../protocol/server.ts';
 import { eventText } from '../../engine/system/action.ts';
 import type { StateRecord } from '../../engine/system/state-record.ts';
 import type { Enabled } from '../../traces/simulation/stepper.ts';
 import type { Step } from '../../traces/simulation/step.ts';
 import { trafficKey } from '../../traces/simulation/traffic.ts';
-import { faultBudgets } from './faults.ts';
+import { whyOutOfScope } from './faults.ts';
+import type { MainMove } from './main-moves.ts';
 import { effectsOf } from './wording.ts';
 
 const messageActions = Object.values({
@@ -52,14 +54,34 @@ export function actionsOn(
   });
 }
 
-/** The failures that could happen to a message if the model allowed them. */
-export function failuresNotAllowed(model: Model, actions: readonly MessageAction[]) {
-  const budgets = faultBudgets(model);
+/**
+ * The failures of a message that aren't enabled. Each one either enlarges the model, or is disabled
+ * with a reason.
+ */
+export function failuresNotAllowed(
+  model: Model,
+  { message, actions }: Pick<EnvelopeInFlight, 'message' | 'actions'>,
+) {
   return messageActions.flatMap(({ kind, word, key, budget }) => {
-    const isPossible = budgets.some(({ name, whyNot }) => name === budget && whyNot === undefined);
-    const isKnown = budget === undefined || actions.some((one) => one.word === word);
-    return isKnown || !isPossible ? [] : [{ kind, word, key, budget }];
+    if (budget === undefined || actions.some((one) => one.word === word)) return [];
+    const whyNot = whyNeverFails(model, message, budget);
+    const isWanted = (step: Enabled) => step.action.kind === kind && isAbout(step, message);
+    const move: MainMove =
+      whyNot === undefined
+        ? { kind: 'fault', title: `${word} the message`, name: budget, isWanted }
+        : { kind: 'disabled', title: whyNot };
+    return [{ word, key, budget, move }];
   });
+}
+
+function whyNeverFails(model: Model, message: Envelope, budget: 'loss' | 'duplication') {
+  if (networkBetween(model, message).delivery === 'keeps') {
+    return budget === 'loss'
+      ? 'In this model, a lost message is one that is never delivered. Delay it instead.'
+      : 'In this model, any message can be delivered again.';
+  }
+  if (isLossReport(model, message)) return 'The report of a lost connection always arrives once.';
+  return whyOutOfScope(model, budget, message.to);
 }
 
 /** The effect of a step, in one line. */
@@ -69,7 +91,7 @@ export function stepEffectText(step: Enabled): string {
 }
 
 /** Whether a step delivers this message, or lets something happen to it. */
-export function isAbout({ action }: Enabled, message: Envelope): boolean {
+function isAbout({ action }: Enabled, message: Envelope): boolean {
   return (
     'message' in action &&
     action.process === message.to &&

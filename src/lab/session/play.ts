@@ -48,7 +48,7 @@ export function inOtherModel(
 }
 
 /** A failure that the reader has chosen in the picture. */
-interface WantedFailure {
+export interface WantedFailure {
   /** Whether an action is this failure. */
   readonly isWanted: (one: Enabled) => boolean;
   /** For a partition, the processes on one side. */

@@ -123,6 +123,9 @@ export const isSimple = computed(
  */
 export const areActionsListed = signal(false);
 
+/** Whether the reader has asked for the filter of the actions, which a short list lacks. */
+export const isFilterWanted = signal(false);
+
 /** Whether the list of next steps takes the place of the tabs, which then follow below it. */
 export const isListFirst = computed(() => isSimple.value && areActionsListed.value);
 

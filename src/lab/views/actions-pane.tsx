@@ -9,7 +9,7 @@ import { takeAction } from '../commands/steps.ts';
 import { moveHint } from '../commands/tutor.ts';
 import { effectsOf, wholeSentence } from '../session/wording.ts';
 import { movesHere, type OpenProtocol } from '../state/lab.ts';
-import { areActionsListed, isGuided, isSimple } from '../state/layout.ts';
+import { areActionsListed, isFilterWanted, isGuided, isSimple } from '../state/layout.ts';
 import { Pane, scrollToShow, useRoving } from './pane.tsx';
 import { enabledHere, leadsBackTo, selectedNode } from '../../traces/simulation/run.ts';
 
@@ -25,7 +25,8 @@ export function ActionsPane({ shown }: { readonly shown: OpenProtocol }) {
   });
   const all = numbered.filter(({ step }) => !isFault(step.action));
   const isLong = all.length > 6 && !isSimple.value;
-  const hasFilter = all.length > (isSimple.value ? 20 : isGuided.value ? 12 : 6);
+  const unfilteredMax = isSimple.value ? 20 : isGuided.value ? 12 : 6;
+  const hasFilter = isFilterWanted.value || all.length > unfilteredMax;
   const wanted = hasFilter ? filter.value.toLowerCase() : '';
   const listed =
     wanted === '' ? all : all.filter(({ step }) => textOf(step).toLowerCase().includes(wanted));

@@ -1,4 +1,3 @@
-import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import type { InFlightPicture } from '../../report/pictures/network/network-picture.ts';
 import { eventText } from '../../engine/system/action.ts';
@@ -6,27 +5,23 @@ import { drawnMessage } from '../../report/pictures/network/process-look.ts';
 import { selectedNode } from '../../traces/simulation/run.ts';
 import { hasLetterShortcuts } from '../commands/keyboard.ts';
 import { inWordsOfLesson } from '../commands/lesson.ts';
-import { heldAs, holdBack, type Held } from '../commands/pass-time.ts';
+import { holdBack, isHeld, releaseMessage } from '../commands/pass-time.ts';
 import { playing } from '../commands/player.ts';
-import { allowAndTake, goTo, takeAction } from '../commands/steps.ts';
-import {
-  stepEffectText,
-  failuresNotAllowed,
-  isAbout,
-  type EnvelopeInFlight,
-} from '../session/messages.ts';
+import { goTo, makeMove, takeAction } from '../commands/steps.ts';
+import { stepEffectText, failuresNotAllowed, type EnvelopeInFlight } from '../session/messages.ts';
+import type { MainMove } from '../session/main-moves.ts';
 import { lessonPlace, type OpenProtocol } from '../state/lab.ts';
 import { ticksText } from '../../report/step-words.ts';
 
 interface MessageCardProps {
   readonly shown: OpenProtocol;
   readonly flying: EnvelopeInFlight;
-  /** Further buttons. */
-  readonly children?: ComponentChildren;
+  /** Called after the reader has delayed or released the message. */
+  readonly onDelay?: () => void;
 }
 
 /** A message in flight, with its actions and a preview of their effects. */
-export function MessageCard({ shown, flying, children }: MessageCardProps) {
+export function MessageCard({ shown, flying, onDelay }: MessageCardProps) {
   const { message, sentIn, ticks, actions, blocked } = flying;
   const [looked, look] = useState('');
   const foretold = actions.find(({ word }) => word === looked) ?? actions[0];
@@ -36,11 +31,11 @@ export function MessageCard({ shown, flying, children }: MessageCardProps) {
     <div
       onKeyDown={(event) => {
         if (!hasLetterShortcuts.value || event.ctrlKey || event.metaKey || event.altKey) return;
-        const meant = actions.find(({ key }) => key === event.key.toLowerCase());
+        const meant = moveForKey(shown, flying, event.key.toLowerCase());
         if (meant === undefined) return;
         event.preventDefault();
         event.stopPropagation();
-        takeAction(meant.choice);
+        makeMove(meant);
       }}
     >
       {label !== code && <strong>{label}</strong>}
@@ -67,14 +62,38 @@ export function MessageCard({ shown, flying, children }: MessageCardProps) {
             {word}
           </button>
         ))}
-        {children}
+        {otherFailures(shown, flying).map(({ word, budget, move }) => (
+          <button
+            type="button"
+            class="small"
+            key={word}
+            data-allows={budget}
+            aria-disabled={move.kind === 'disabled'}
+            title={move.title}
+            onClick={() => makeMove(move)}
+          >
+            {word}
+          </button>
+        ))}
+        {canDelay(shown) && (
+          <button
+            type="button"
+            class="small"
+            aria-pressed={isHeld(message)}
+            onClick={() => {
+              if (isHeld(message)) releaseMessage(message);
+              else holdBack(message);
+              onDelay?.();
+            }}
+          >
+            Delay
+          </button>
+        )}
       </p>
       {blocked !== undefined && (
         <p class="quiet">It cannot be delivered now: {inWordsOfLesson(blocked)}.</p>
       )}
-      {heldAs(message) === 'delayed' && (
-        <p class="quiet">Delayed: it stays on its way until you deliver it.</p>
-      )}
+      {isHeld(message) && <p class="quiet">Delayed: it stays on its way until you deliver it.</p>}
       {foretold !== undefined && (
         <p class="quiet foretold">
           {foretold.word}: {inWordsOfLesson(stepEffectText(foretold.step))}
@@ -82,6 +101,28 @@ export function MessageCard({ shown, flying, children }: MessageCardProps) {
       )}
     </div>
   );
+}
+
+/** What a letter does to the message that has the focus: the same as its button. */
+export function moveForKey(
+  shown: OpenProtocol,
+  flying: EnvelopeInFlight,
+  letter: string,
+): MainMove | undefined {
+  const action = flying.actions.find(({ key }) => key === letter);
+  if (action !== undefined) return { kind: 'step', title: action.word, choice: action.choice };
+  return otherFailures(shown, flying).find(({ key }) => key === letter)?.move;
+}
+
+/** The failures of a message that aren't enabled. A lesson decides which ones its tasks allow. */
+function otherFailures({ model }: OpenProtocol, flying: EnvelopeInFlight) {
+  return lessonPlace.value === undefined ? failuresNotAllowed(model, flying) : [];
+}
+
+/** A delay matters while time passes. In a network that keeps messages, it also stands for loss. */
+function canDelay({ model }: OpenProtocol): boolean {
+  const isKept = model.network.delivery === 'keeps' && lessonPlace.value === undefined;
+  return isKept || playing.value === 'time';
 }
 
 interface EnvelopeActionsProps {
@@ -110,50 +151,12 @@ export function EnvelopeActions({
     .flatMap(({ envelopes }) => envelopes)
     .find(({ messages }) => messages[0] === index);
   if (one === undefined || box === undefined) return null;
-  const { message, actions } = one;
-  // A lesson decides which failures its tasks allow.
-  const isFree = lessonPlace.value === undefined;
-  const others = isFree ? failuresNotAllowed(shown.model, actions) : [];
-  // A network that keeps messages never loses one, but it may never deliver it.
-  const canForget = shown.model.network.delivery === 'keeps';
-  const holds: readonly (readonly [string, Held])[] = [
-    ...(isFree && canForget ? [['Drop', 'dropped'] as const] : []),
-    ...(playing.value === 'time' ? [['Delay', 'delayed'] as const] : []),
-  ];
   return (
     <div
       class="envelope-actions"
       style={isTouched ? { position: 'static', maxWidth: 'none' } : placeBeside(box, picture)}
     >
-      <MessageCard shown={shown} flying={one}>
-        {others.map(({ word, kind, budget }) => (
-          <button
-            type="button"
-            class="small"
-            key={word}
-            data-allows={budget}
-            onClick={() => {
-              allowAndTake(budget, (step) => step.action.kind === kind && isAbout(step, message));
-            }}
-          >
-            {word}
-          </button>
-        ))}
-        {holds.map(([word, how]) => (
-          <button
-            type="button"
-            class="small"
-            key={word}
-            aria-pressed={heldAs(message) === how}
-            onClick={() => {
-              holdBack(message, how);
-              close();
-            }}
-          >
-            {word}
-          </button>
-        ))}
-      </MessageCard>
+      <MessageCard shown={shown} flying={one} onDelay={close} />
     </div>
   );
 }

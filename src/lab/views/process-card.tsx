@@ -5,9 +5,10 @@ import type { InFlightPicture } from '../../report/pictures/network/network-pict
 import { withCapital } from '../../report/step-words.ts';
 import { selectedNode } from '../../traces/simulation/run.ts';
 import { inWordsOfLesson } from '../commands/lesson.ts';
-import { allowAndTake, changeModel, cutOffProcess, takeAction } from '../commands/steps.ts';
-import { cutsOff, faultBudgets } from '../session/faults.ts';
+import { changeModel, makeMove, takeAction } from '../commands/steps.ts';
+import { cutsOff } from '../session/faults.ts';
 import { recoverySettings } from '../session/further-moves.ts';
+import { faultMove, faultVerbs } from '../session/main-moves.ts';
 import { lessonPlace, movesHere, type OpenProtocol } from '../state/lab.ts';
 import { isFigure } from '../state/layout.ts';
 import { placeBeside } from './message-row.tsx';
@@ -25,7 +26,7 @@ interface ProcessCardProps {
  */
 export function ProcessCard({ shown, picture, id }: ProcessCardProps) {
   useLayoutEffect(() => {
-    if (isFigure) crashOrRestart(id);
+    if (isFigure) crashOrRestart(shown, id);
   }, [id]);
   const box = picture.processes.find((process) => process.id === id);
   if (box === undefined || isFigure) return null;
@@ -36,10 +37,11 @@ export function ProcessCard({ shown, picture, id }: ProcessCardProps) {
   });
   // A lesson decides which failures its tasks allow.
   const mayFail = box.isUp && !box.isFrozen && lessonPlace.value === undefined;
-  const missing = faultBudgets(shown.model)
-    .filter(({ name, whyNot }) => mayFail && whyNot === undefined && name in verbs)
-    .filter(({ name }) => !possible.some(({ action }) => action.kind === name));
-  const { partition, enabled } = selectedNode(shown.session);
+  const missing = (['crash', 'pause'] as const).filter(
+    (name) => mayFail && !possible.some(({ action }) => action.kind === name),
+  );
+  const step = selectedNode(shown.session);
+  const { partition, enabled } = step;
   const canCutOff =
     lessonPlace.value === undefined
       ? partition === undefined && picture.processes.length > 1
@@ -56,16 +58,21 @@ export function ProcessCard({ shown, picture, id }: ProcessCardProps) {
             {says === undefined ? does : inWordsOfLesson(withCapital(says, action))}
           </button>
         ))}
-        {missing.map(({ name }) => (
-          <button key={name} type="button" data-allows={name} onClick={() => fail(name, id)}>
-            {verbs[name]}
-          </button>
-        ))}
-        {canCutOff && (
-          <button type="button" onClick={() => cutOffProcess(id)}>
-            Cut off
-          </button>
-        )}
+        {[...missing, ...(canCutOff ? (['partition'] as const) : [])].map((name) => {
+          const move = faultMove(step, name, id);
+          return (
+            <button
+              key={name}
+              type="button"
+              data-allows={name}
+              aria-disabled={move.kind === 'disabled'}
+              title={move.title}
+              onClick={() => makeMove(move)}
+            >
+              {faultVerbs[name]}
+            </button>
+          );
+        })}
       </p>
     </div>
   );
@@ -92,19 +99,15 @@ function NoRestart({ shown, id }: Omit<ProcessCardProps, 'picture'>) {
  * Crashes a running process, or restarts a crashed one. An embedded figure does this on a click,
  * because it has no room for the process's menu.
  */
-function crashOrRestart(id: string): void {
+function crashOrRestart({ session }: OpenProtocol, id: string): void {
   const restart = movesHere.value.findIndex(({ action }) => verbOf(action, id) === 'Restart');
   if (restart >= 0) takeAction(restart);
-  else fail('crash', id);
-}
-
-function fail(name: Parameters<typeof allowAndTake>[0], id: string): void {
-  allowAndTake(name, ({ action }) => action.kind === name && verbOf(action, id) !== undefined);
+  else makeMove(faultMove(selectedNode(session), 'crash', id));
 }
 
 const verbs: Partial<Record<string, string>> = {
-  crash: 'Crash',
-  pause: 'Freeze',
+  crash: faultVerbs.crash,
+  pause: faultVerbs.pause,
   resume: 'Wake',
 } satisfies Record<
   Exclude<FaultKindOn<'process'> | RepairKind, 'amnesia' | 'drift' | 'restart' | 'heal'>,

@@ -21,15 +21,16 @@ import {
   refutation,
   storyNow,
 } from '../commands/lesson.ts';
-import { held, heldAs, isTimeWaiting } from '../commands/pass-time.ts';
+import { held, isHeld, isTimeWaiting } from '../commands/pass-time.ts';
 import { beat, beatMs, playing } from '../commands/player.ts';
-import { takeAction } from '../commands/steps.ts';
+import { makeMove, takeAction } from '../commands/steps.ts';
+import type { MainMove } from '../session/main-moves.ts';
 import type { EnvelopeInFlight } from '../session/messages.ts';
 import { panesOfLesson } from '../session/lessons.ts';
 import { deliveredMessages, spentMessages, stillPicture } from '../session/stage.ts';
 import { alarmsAt, lessonPlace, type OpenProtocol } from '../state/lab.ts';
 import { isFigure, isGuided, isNarrow } from '../state/layout.ts';
-import { EnvelopeActions } from './message-row.tsx';
+import { EnvelopeActions, moveForKey } from './message-row.tsx';
 import { pointIn, processAt, usePartitionDrag } from './partition-drag.ts';
 import { ProcessCard } from './process-card.tsx';
 import { FittedPicture, PictureView, SavePicture, svgMarkup } from './picture.tsx';
@@ -129,9 +130,9 @@ function useDrawing({ shown, flying, room }: DrawnProps) {
       // A question shows all messages that its answers use.
       if (isQuestionOpen.value) return own;
       const spent = spentMessages(step, (message, isNew) => {
-        return place !== undefined || (isNew && !isRunning) || heldAs(message) !== undefined;
+        return place !== undefined || (isNew && !isRunning) || isHeld(message);
       });
-      return new Set([...(own ?? []), ...spent, ...droppedIn(step)]);
+      return new Set([...(own ?? []), ...spent]);
     };
     const picture = inFlightPicture(node, {
       room,
@@ -178,11 +179,6 @@ function logsPlace(isOperable: boolean, { width }: DrawingArea): InFlightDetails
   return isWanted && width >= gridBesideFrom ? 'grid' : 'beside';
 }
 
-/** The indices of the messages that the reader has dropped. */
-function droppedIn({ state }: Step): readonly number[] {
-  return state.messages.flatMap((one, index) => (heldAs(one) === 'dropped' ? index : []));
-}
-
 /** The protocol and the step, such as `Raft, step 3`. */
 function titleAt({ session, entry }: OpenProtocol): string {
   const { depth } = selectedNode(session);
@@ -194,7 +190,7 @@ function Drawing(props: DrawnProps & { readonly flying: readonly EnvelopeInFligh
   const { drawn, picture } = useDrawing(props);
   const drag = usePartitionDrag(shown, picture);
   const isDragged = drag?.stroke !== undefined;
-  const { holder, pointed, process, close, ...operating } = useEnvelopes(flying, picture);
+  const { holder, pointed, process, close, ...operating } = useEnvelopes(shown, flying, picture);
   const isChoosing = isDragged || pointed !== undefined || process !== undefined;
   useEffect(() => {
     if (!isChoosing) return undefined;
@@ -215,7 +211,7 @@ function Drawing(props: DrawnProps & { readonly flying: readonly EnvelopeInFligh
         class={`picture${drag === undefined ? '' : ' partible'}${isDragged ? ' dragging' : ''}`}
         tabIndex={flying.length === 0 ? 0 : undefined}
         role="group"
-        aria-label="Picture of the network. Arrow keys move between messages; Enter delivers, D drops, U duplicates, I inspects"
+        aria-label="Picture of the network. Arrow keys move between messages; Enter delivers, D drops, U duplicates"
         onPointerDown={drag?.begin}
         onTouchMove={drag?.touch}
         onPointerMove={drag?.move}
@@ -246,7 +242,11 @@ function Drawing(props: DrawnProps & { readonly flying: readonly EnvelopeInFligh
 }
 
 /** Handles pointer and keyboard input on messages, and clicks on processes. */
-function useEnvelopes(flying: readonly EnvelopeInFlight[], picture: InFlightPicture) {
+function useEnvelopes(
+  shown: OpenProtocol,
+  flying: readonly EnvelopeInFlight[],
+  picture: InFlightPicture,
+) {
   const [process, choose] = useState<string | undefined>(undefined);
   const holder = useRef<HTMLDivElement>(null);
   const [pointed, point] = useState<number | undefined>(undefined);
@@ -264,23 +264,23 @@ function useEnvelopes(flying: readonly EnvelopeInFlight[], picture: InFlightPict
     makeOperable(holder.current, flying, focused.current);
     focused.current = undefined;
   }, [picture, held.value]);
-  const doTo = (
-    index: number,
-    isWanted: (action: EnvelopeInFlight['actions'][number]) => boolean,
-  ) => {
-    const action = flying[index]?.actions.find(isWanted);
-    if (action === undefined) return false;
+  const doTo = (index: number, move: MainMove | undefined) => {
+    if (move === undefined) return false;
     // While time passes, don't move the focus to the next message, because pointing at a message
     // pauses time.
     if (playing.value === 'time') point(undefined);
     else if (holder.current?.contains(document.activeElement) === true) focused.current = index;
-    takeAction(action.choice);
+    makeMove(move);
     return true;
   };
+  const deliver = (index: number) => {
+    const action = flying[index]?.actions.find(({ step }) => step.action.kind === 'deliver');
+    return doTo(index, action && { kind: 'step', title: action.word, choice: action.choice });
+  };
   const press = (key: string, index: number): boolean => {
-    if (key === 'enter' || key === ' ')
-      return doTo(index, ({ step }) => step.action.kind === 'deliver');
-    return hasLetterShortcuts.value && doTo(index, (action) => action.key === key);
+    if (key === 'enter' || key === ' ') return deliver(index);
+    const one = flying[index];
+    return hasLetterShortcuts.value && doTo(index, one && moveForKey(shown, one, key));
   };
   return {
     holder,
@@ -319,7 +319,7 @@ function useEnvelopes(flying: readonly EnvelopeInFlight[], picture: InFlightPict
       choose((before) => (chosen === before ? undefined : chosen));
       // Touch has no hover, so the first tap shows the buttons.
       if (index !== undefined && isFinger.current) point(index);
-      else if (index !== undefined) doTo(index, ({ step }) => step.action.kind === 'deliver');
+      else if (index !== undefined) deliver(index);
       else point(undefined);
     },
     onKeyDown: (event: KeyboardEvent) => {
@@ -430,7 +430,7 @@ function makeOperable(
       'aria-label',
       `${way}: ${arrives ? 'deliver' : 'cannot be delivered now'}`,
     );
-    envelope.classList.toggle('waits', !arrives || heldAs(one.message) !== undefined);
+    envelope.classList.toggle('waits', !arrives || isHeld(one.message));
   }
   if (focused !== undefined) (all[at] ?? holder).focus({ preventScroll: true });
 }
