@@ -4,18 +4,17 @@
  * such a move, so links keep their meaning.
  */
 import { fullLabelOf, type Action, type ActionKind } from '../../engine/system/action.ts';
-import { stepWith } from '../../engine/system/steps.ts';
 import { withTimingOf } from '../../engine/system/time/clock-probe.ts';
-import { memoize } from '../../base/maps.ts';
 import { canFail, type RepairKind } from '../../protocol/faults.ts';
 import { newHarms } from '../../report/step-description.ts';
 import { modelFor, type Settings } from '../../traces/files/link.ts';
 import { begin, selectedNode, selectStep, take, tipOf } from '../../traces/simulation/run.ts';
 import { follow } from '../../traces/simulation/script.ts';
 import type { Step } from '../../traces/simulation/step.ts';
-import { ModelStepper, type Enabled } from '../../traces/simulation/stepper.ts';
+import type { Enabled } from '../../traces/simulation/stepper.ts';
 import { cutNotices, followBranches, writtenBranches } from './branches.ts';
 import { inOtherModel, playOf, type Play } from './play.ts';
+import { repeatedIn } from './replicas.ts';
 
 /** A way to make a model larger. */
 interface Extension {
@@ -213,46 +212,20 @@ function withValues(settings: Settings, values: object): Settings {
   return { ...settings, parameters: { ...settings.parameters, ...Object.fromEntries(texts) } };
 }
 
-/**
- * A larger model, and its state after each step of the run. The state is undefined after a step
- * that the model can't take.
- */
-interface Replica {
-  readonly stepper: ModelStepper;
-  readonly states: Map<Step, Int32Array | undefined>;
-}
-
-/** The larger models in which a run has been repeated, by their settings. */
-const replicasOf = memoize((_: ModelStepper) => new Map<string, Replica>());
-
-function replicaOf(settings: Settings, { stepper, model }: Step): Replica {
-  return replicasOf(stepper).getOrInsertComputed(JSON.stringify(settings), () => {
-    const larger = withTimingOf(modelFor(model.protocol, settings), model);
-    return { stepper: new ModelStepper(larger, { recheckFirst: 0 }), states: new Map() };
-  });
+/** The run up to a step, repeated in a larger model. */
+function replicaOf(settings: Settings, end: Step) {
+  const { model } = end;
+  const larger = () => withTimingOf(modelFor(model.protocol, settings), model);
+  return repeatedIn(end, JSON.stringify(settings), larger);
 }
 
 /** The enabled actions after the same steps in another model. None if it can't take these steps. */
 function movesIn(settings: Settings, end: Step): readonly Enabled[] {
   try {
-    const { stepper, states } = replicaOf(settings, end);
-    for (const step of end.path.filter((one) => !states.has(one))) {
-      const from = step.before && states.get(step.before);
-      if (step.taken === undefined) states.set(step, stepper.starts[step.choice]);
-      else states.set(step, from && slotsAfter(stepper, from, step.taken.action));
-    }
-    const slots = states.get(end);
+    const { stepper, slots } = replicaOf(settings, end);
     return slots === undefined ? [] : stepper.enabled(slots);
   } catch {
     // The author's functions can reject a larger model with any error. The open model still works.
     return [];
   }
-}
-
-/**
- * The state after an action. It tries the cheap successors first: only a stretch of time needs
- * `find`, which describes every enabled action.
- */
-function slotsAfter(stepper: ModelStepper, from: Int32Array, action: Action) {
-  return (stepWith(stepper.successors(from), action) ?? stepper.find(from, action)?.taken)?.slots;
 }

@@ -1,5 +1,6 @@
 import { hasTrait } from '../../protocol/property-scopes.ts';
 import type { Property } from '../../protocol/property.ts';
+import type { View } from '../../protocol/view.ts';
 import type { ReadCauses } from '../../traces/simulation/property-reads.ts';
 import {
   branchOf,
@@ -11,9 +12,10 @@ import {
 } from '../../traces/simulation/run.ts';
 import { follow } from '../../traces/simulation/script.ts';
 import type { Step } from '../../traces/simulation/step.ts';
-import { fullLabelOf, isFault } from '../../engine/system/action.ts';
+import { fullLabelOf, isFault, roleOf, type Action } from '../../engine/system/action.ts';
 import type { LassoJudgement } from '../../engine/verdict/liveness.ts';
 import type { Enabled } from '../../traces/simulation/stepper.ts';
+import { repeatedIn } from './replicas.ts';
 
 /**
  * The values that some of the violated properties read. Empty if the step violates none of them.
@@ -72,6 +74,53 @@ export function obligationsOf(
   if (from === undefined) return obligations;
   const isNeverMet = cycleStart !== undefined && !isMet.slice(cycleStart).includes(true);
   return [...obligations, { from, to: undefined, isNeverMet }];
+}
+
+/**
+ * The name of a liveness property that the run still has to meet, but can't without another fault,
+ * or a repair that the property doesn't assume. Undefined if there is none, or if too many states follow to tell.
+ */
+export function blockedProperty(step: Step): string | undefined {
+  const isBlocked = (property: Property) => {
+    const last = obligationsOf(property, step.path, undefined)?.at(-1);
+    if (last === undefined || last.to !== undefined) return false;
+    if (!('holds' in property && 'fairness' in property)) return false;
+    const assumed: readonly string[] = property.fairness.map(({ of }) => of.kind);
+    const mayFollow = (action: Action) =>
+      roleOf(action) === 'progress' || (!isFault(action) && assumed.includes(action.kind));
+    return isOutOfReach(step, property.holds, mayFollow);
+  };
+  try {
+    return Object.entries(step.model.properties).find(([, one]) => isBlocked(one))?.[0];
+  } catch {
+    // An error of the spec in a later state is reported when the run gets there.
+    return undefined;
+  }
+}
+
+/** The most states that {@link isOutOfReach} visits. It runs after each step of the reader. */
+const aheadMax = 400;
+
+/** Whether no state meets a goal, among all that some actions lead to. */
+function isOutOfReach(
+  step: Step,
+  isGoal: (view: View) => boolean,
+  mayFollow: (action: Action) => boolean,
+): boolean {
+  const { stepper, slots: start } = repeatedIn(step, 'same', () => step.model);
+  if (start === undefined) return false;
+  const seen = new Set([start.join()]);
+  // Depth first, because a run that isn't blocked then meets its goal after few states.
+  const waiting = [start];
+  for (let from = waiting.pop(); from !== undefined; from = waiting.pop()) {
+    if (seen.size > aheadMax || isGoal(stepper.view(from))) return false;
+    for (const { action, slots } of stepper.successors(from)) {
+      if (!mayFollow(action) || seen.has(slots.join())) continue;
+      seen.add(slots.join());
+      waiting.push(slots);
+    }
+  }
+  return true;
 }
 
 /** The status of a liveness property on a path. */

@@ -1,7 +1,8 @@
 import { showsWitness } from '../../protocol/property-scopes.ts';
 import { capitalized } from '../../report/text-layout.ts';
 import type { Step } from '../../traces/simulation/step.ts';
-import { harmClaim, isTradeOff, mainAmong } from './what-goes-wrong.ts';
+import { blockedProperty } from '../session/violations.ts';
+import { harmClaim, harmOf, isTradeOff, mainAmong } from './what-goes-wrong.ts';
 
 /** What the top of the page says about the reader's own run. */
 export interface RunHeadline {
@@ -60,8 +61,10 @@ export function runHeadline(step: Step, { chosen, starved = [] }: RunContext = {
     : { tone: undefined, word: `A trade-off ${when}`, claim };
 }
 
-/** A finite run says nothing about liveness, so only safety properties count. */
-function safeHeadline({ model, judged, looks: { outage } }: Step): RunHeadline {
+/** A finite run violates no liveness property, but it may be unable to meet one. */
+function safeHeadline(step: Step): RunHeadline {
+  const { model, judged } = step;
+  const { outage } = step.looks;
   const kept = judged.flatMap(({ name, property, is }) =>
     is === 'not judged' || showsWitness(property.kind) ? [] : name,
   );
@@ -71,6 +74,11 @@ function safeHeadline({ model, judged, looks: { outage } }: Step): RunHeadline {
   // and a mutation may need fewer votes.
   if (main !== undefined && outage !== undefined) {
     return { tone: undefined, word: 'Safe so far', claim: `${capitalized(outage)}.` };
+  }
+  const blocked = blockedProperty(step);
+  if (blocked !== undefined) {
+    const claim = `As things stand, ${harmOf(model, blocked)}.`;
+    return { tone: undefined, word: main === undefined ? 'Blocked' : 'Safe, but blocked', claim };
   }
   return main === undefined
     ? { tone: undefined, word: 'Not judged', claim: 'The protocol has no safety property.' }
