@@ -1,10 +1,11 @@
-import { modelOf } from '../../protocol/model.ts';
+import { modelOf, type Model } from '../../protocol/model.ts';
 import { capitalized, counted } from '../../report/text-layout.ts';
 import { linkIn, modelFor, settingsFor, type Settings } from '../../traces/files/link.ts';
 import { openLink } from '../../traces/files/trace-link.ts';
 import { tipOf } from '../../traces/simulation/run.ts';
 import { isSameModel, processCounts } from '../session/faults.ts';
 import { withSequel } from '../session/further-moves.ts';
+import { linkToKnownBug } from '../session/known-bug.ts';
 import { playOf } from '../session/play.ts';
 import {
   checking,
@@ -152,13 +153,19 @@ export function withRecordedAnswer(shown: OpenModel, unknown: ShownAnswer): Show
  * The answer for a mutation of a bundled protocol. Faultline's tests find its bug, but a quick
  * check may not get that deep.
  */
-function withKnownBug({ model }: OpenModel, mutation: string, unknown: ShownAnswer): ShownAnswer {
+function withKnownBug(shown: OpenModel, mutation: string, unknown: ShownAnswer): ShownAnswer {
+  const { model, settings, loaded } = shown;
   const { violates, steps } = model.protocol.mutations[mutation]!;
   const isTested = isSameModel(model, modelOf(model.protocol, { mutation }));
-  // Keep the progress text of a check that the reader has started.
-  const progress = unknown.offer?.word === 'Stop' ? ` ${unknown.line}` : '';
+  // Keep the progress text and the button of a check that the reader has started.
+  const isChecking = unknown.offer?.word === 'Stop';
+  const progress = isChecking ? ` ${unknown.line}` : '';
+  const find = () => linkToKnownBug(model, settings, loaded.lessons);
+  const link = isChecking ? undefined : knownBugLinks.getOrInsertComputed(model, find);
+  const watch = link && withWatch(shown, { ...unknown, run: { link, property: violates } }).offer;
   return {
     ...unknown,
+    ...(watch && { offer: watch }),
     word: 'Yes',
     ...(!isTested && { scope: 'with other settings' }),
     claim: `${capitalized(harmOf(model, violates))}.`,
@@ -169,6 +176,8 @@ function withKnownBug({ model }: OpenModel, mutation: string, unknown: ShownAnsw
     ],
   };
 }
+
+const knownBugLinks = new WeakMap<Model, string | undefined>();
 
 /**
  * Starts a quick check of a model that has no answer yet. Returns a function that ends the search

@@ -325,7 +325,7 @@ function statesText({
 }
 
 /** The numbers that bound a model: `with 3 servers and 1 crash`. */
-function settingText(model: Model): string {
+export function settingText(model: Model): string {
   const counters: readonly string[] = allFaultKinds.map((kind) => faultKinds[kind].counter);
   const numbers = Object.entries(model.parameters).flatMap(([name, value]) =>
     isCount(name, value) && value > 0 && !counters.includes(name) ? amountText(name, value) : [],

@@ -70,6 +70,12 @@ describe('verdict', () => {
     );
     expect(verdictText({ verdict: 'violated', properties: [good, bad] })).toBe('violated');
   });
+
+  it("doesn't call an unreached goal a violation", () => {
+    const goal = { verdict: 'violated', kind: 'reachable' } as const;
+    expect(verdictText(goal)).toBe('not reached in this model');
+    expect(verdictText({ verdict: 'holds', properties: [goal] })).toBe('holds');
+  });
 });
 
 it('guarantees nothing about unchecked states', () => {

@@ -1,6 +1,7 @@
 import { signal } from '@preact/signals';
 import type { Progress } from '../../engine/explore/breadth-first.ts';
 import { faultKinds } from '../../protocol/faults.ts';
+import { showsWitness } from '../../protocol/property-scopes.ts';
 import type { PropertyKind } from '../../protocol/property.ts';
 import type { WordedDoubt } from '../../report/text/doubts.ts';
 import { shellWord } from '../../report/text-layout.ts';
@@ -275,11 +276,15 @@ function isLimit(number: number | undefined): boolean {
   return number === undefined || (Number.isInteger(number) && number >= 1);
 }
 
-type Judged = { readonly verdict: Verdict };
+type Judged = { readonly verdict: Verdict; readonly kind?: PropertyKind };
 
-/** Describes a verdict, including expected violations, which do not change it. */
+/**
+ * Describes a verdict, including expected violations, which do not change it. A goal that no run
+ * reaches isn't called a violation.
+ */
 export function verdictText({
   verdict,
+  kind,
   leftOut,
   chosen,
   isCovered = chosen !== undefined,
@@ -289,7 +294,8 @@ export function verdictText({
   Pick<CheckedProperty, 'isCovered'> & { properties?: readonly Judged[] }) {
   if (isCovered)
     return `unknown: no violation ${leftOut === 'times' ? 'at sampled times' : 'in bounds'}`;
-  const isBroken = properties.some((property) => property.verdict === 'violated');
+  if (verdict === 'violated' && showsWitness(kind)) return 'not reached in this model';
+  const isBroken = properties.some((one) => one.verdict === 'violated' && !showsWitness(one.kind));
   const but = isBroken && verdict !== 'violated' ? ', except for expected violations' : '';
   const isSampled = verdict === 'holds in bounds' && leftOut === 'times';
   return `${verdict}${isSampled ? ', at sampled times' : ''}${but}`;

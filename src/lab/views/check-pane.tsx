@@ -2,10 +2,11 @@ import type { JSX } from 'preact';
 import { showsWitness } from '../../protocol/property-scopes.ts';
 import type { TraceFile } from '../../traces/files/trace-file.ts';
 import { withRoomFor } from '../../protocol/free-play.ts';
-import { startChecking } from '../commands/check-model.ts';
+import { startChecking, verdictFor } from '../commands/check-model.ts';
 import { loadFound } from '../commands/counterexample.ts';
 import { loadTrace } from '../commands/steps.ts';
 import { checking, type OpenModel } from '../state/lab.ts';
+import { faultBudgetText, settingText } from '../state/what-goes-wrong.ts';
 import {
   searchOptions,
   commandFor,
@@ -110,6 +111,9 @@ function Result({ checked, seconds, shown }: ResultProps) {
           {marksOf(verdict).sign} {verdictText(checked)}
         </strong>
       </p>
+      <p>
+        Checked {settingText(model)}.{verdict !== 'violated' && notTriedText(untried)}
+      </p>
       {chosen === undefined ? (
         checked.repeats !== undefined && <p>{checked.repeats}</p>
       ) : (
@@ -121,7 +125,6 @@ function Result({ checked, seconds, shown }: ResultProps) {
           <AcceptBound accept={chosen.accept} command={command} />
         </>
       )}
-      {verdict !== 'violated' && untried.length > 0 && <p>{notTriedText(untried)}</p>}
       {leftOut && (
         <p class="warn">
           {leftOutTexts[leftOut]} <code>{command}</code>
@@ -161,7 +164,7 @@ function Result({ checked, seconds, shown }: ResultProps) {
       )}
       <ul class="properties">
         {properties.map((property) => (
-          <Found key={property.name} property={property} leftOut={leftOut} />
+          <Found key={property.name} {...{ property, leftOut, shown }} />
         ))}
       </ul>
       <p class="quiet">
@@ -186,16 +189,25 @@ function foundBefore({ entry, settings }: OpenModel): string {
   return ` Faultline's own tests explore all ${count(known.distinct)} states of this size, up to depth ${known.depth}, and every verdict is as the spec expects.`;
 }
 
-function Found({
-  property,
-  leftOut,
-}: { readonly property: CheckedProperty } & Pick<CheckedModel, 'leftOut'>) {
+interface FoundProps extends Pick<CheckedModel, 'leftOut'> {
+  readonly property: CheckedProperty;
+  readonly shown: OpenModel;
+}
+
+function Found({ property, leftOut, shown }: FoundProps) {
   const { name, kind, says, verdict, expected, trace, isCovered = false } = property;
+  const isExpected = verdict === 'violated' && expected === 'violated';
+  const marks = isExpected && showsWitness(kind) ? { sign: '·', tone: 'quiet' } : marksOf(verdict);
+  // The answer at the top of the page may come from a model with one more failure.
+  const answer = verdictFor(shown);
+  const isBrokenBeyond = verdict.startsWith('holds') && answer?.run?.property === name;
   return (
     <li data-found={name}>
-      <PropertyText {...{ name, says }} {...marksOf(verdict)}>
-        {trace === undefined ? verdictText({ verdict, leftOut, isCovered }) : verdict}
-        {verdict === 'violated' && expected === 'violated' && ', as expected'}
+      <PropertyText {...{ name, says }} {...marks}>
+        {trace === undefined ? verdictText({ verdict, kind, leftOut, isCovered }) : verdict}
+        {isExpected && ', as expected'}
+        {isBrokenBeyond &&
+          ` ${faultBudgetText(shown.model)}, but another model violates it: ${answer.line}`}
       </PropertyText>
       {trace !== undefined && (
         <button type="button" class="small" onClick={() => loadFound(property)}>
