@@ -1,10 +1,13 @@
 import { signal } from '@preact/signals';
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { mutationChanges } from '../session/faults.ts';
+import { writtenArrows } from '../session/written-arrows.ts';
 import { arrowAt, loadTexts, sourceIdOf, texts, type ChartSource } from '../state/chart-files.ts';
 import type { OpenProtocol } from '../state/lab.ts';
 import { notices, problemOf } from '../state/page.ts';
 import { OnDemand } from './deferred-render.tsx';
 import { Pane } from './pane.tsx';
+import type { Model } from '../../protocol/model.ts';
 import type { ChartNow } from '../../traces/simulation/chart-now.ts';
 import { selectedNode } from '../../traces/simulation/run.ts';
 
@@ -50,22 +53,31 @@ function SourceText({ shown }: { readonly shown: OpenProtocol }) {
         ))}
         <span class="quiet">{text.file}</span>
       </p>
-      <Lines text={text} charts={chartsOf(shown, text.id)} />
+      <Lines text={text} model={shown.model} charts={chartsOf(shown, text.id)} />
     </>
   );
 }
 
 interface LinesProps {
   readonly text: ChartSource;
+  readonly model: Model;
   /** The processes with this chart. */
   readonly charts: readonly ChartNow[];
 }
 
-function Lines({ text, charts }: LinesProps) {
+function Lines({ text, model, charts }: LinesProps) {
   const holder = useRef<HTMLOListElement>(null);
-  const [pointed, point] = usePointedArrow(charts.map(({ id }) => id));
-  const taken = new Set(charts.flatMap((chart) => [...chart.taken]));
-  const first = Object.keys(text.arrows).find((name) => taken.has(name));
+  const role = charts[0]?.role ?? '';
+  const written = useMemo(() => writtenArrows(model, role), [model, role]);
+  const inSource = (name: string) => (written === undefined ? name : written.get(name));
+  /** The name of a transition of the source in the chart that runs; undefined if it doesn't run. */
+  const inChart = (name: string | undefined) =>
+    written === undefined ? name : written.entries().find(([, own]) => own === name)?.[0];
+  const [pointedInChart, point] = usePointedArrow(charts.map(({ id }) => id));
+  const pointed = pointedInChart && inSource(pointedInChart);
+  const taken = new Set(charts.flatMap((chart) => [...chart.taken].map(inSource)));
+  const names = Object.keys(text.arrows);
+  const first = names.find((name) => taken.has(name)) ?? names.find((name) => !inChart(name));
   const wanted = text.arrows[pointed ?? first ?? '']?.[0];
   useEffect(() => {
     const line = holder.current?.children[(wanted ?? 0) - 1];
@@ -74,25 +86,50 @@ function Lines({ text, charts }: LinesProps) {
     holder.current.scrollTop = line.offsetTop - holder.current.offsetTop - 40;
   }, [wanted, text]);
   return (
-    <ol class="source" ref={holder} tabIndex={0} aria-label={`Text of ${text.file}`}>
-      {text.lines.map((html, index) => {
-        const arrow = arrowAt(text, index + 1);
-        const isTaken = arrow !== undefined && taken.has(arrow);
-        const isPointed = arrow !== undefined && arrow === pointed;
-        return (
-          <li
-            key={index}
-            class={`${isTaken ? 'taken' : ''}${isPointed ? ' pointed' : ''}`}
-            aria-current={isTaken ? 'step' : undefined}
-            onPointerEnter={() => point(arrow)}
-            onPointerLeave={() => point(undefined)}
-          >
-            {/* Faultline itself has marked it, and the text in it is escaped. */}
-            <code dangerouslySetInnerHTML={{ __html: html }} />
-          </li>
-        );
-      })}
-    </ol>
+    <>
+      {written !== undefined && <MutationNote {...{ model, charts, written }} />}
+      <ol class="source" ref={holder} tabIndex={0} aria-label={`Text of ${text.file}`}>
+        {text.lines.map((html, index) => {
+          const arrow = arrowAt(text, index + 1);
+          const isTaken = arrow !== undefined && taken.has(arrow);
+          const isChanged = arrow !== undefined && inChart(arrow) === undefined;
+          const isPointed = arrow !== undefined && arrow === pointed;
+          return (
+            <li
+              key={index}
+              class={`${isTaken ? 'taken' : ''}${isPointed ? ' pointed' : ''}${isChanged ? ' changed' : ''}`}
+              aria-current={isTaken ? 'step' : undefined}
+              onPointerEnter={() => point(inChart(arrow))}
+              onPointerLeave={() => point(undefined)}
+            >
+              {/* Faultline itself has marked it, and the text in it is escaped. */}
+              <code dangerouslySetInnerHTML={{ __html: html }} />
+            </li>
+          );
+        })}
+      </ol>
+    </>
+  );
+}
+
+interface MutationNoteProps extends Omit<LinesProps, 'text'> {
+  readonly written: ReadonlyMap<string, string>;
+}
+
+/** Says how the chart that runs differs from its source, and whether the last step was affected. */
+function MutationNote({ model, charts, written }: MutationNoteProps) {
+  const changes = useMemo(() => mutationChanges(model), [model]);
+  const prefix = `${charts[0]?.role}: `;
+  const own = changes.flatMap((one) => (one.startsWith(prefix) ? one.slice(prefix.length) : []));
+  const isAffected = charts.some(({ outline, taken }) =>
+    outline.arrows.some(({ name }) => taken.has(name) && !written.has(name)),
+  );
+  return (
+    <p class="warn" id="source-changes">
+      This is the source of the correct chart, and the chart that runs differs: {own.join('; ')}. A
+      transition that is struck out doesn’t run as written.
+      {isAffected && ' The last step took a changed transition.'}
+    </p>
   );
 }
 
