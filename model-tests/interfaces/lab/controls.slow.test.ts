@@ -27,7 +27,7 @@ describe.skipIf(!hasBrowser)('the controls of the default view', () => {
     const page = await openedAnew('#raft');
     await page.keyboard.press('/');
     await expect.poll(() => focusedIn(page)).toBe('filter');
-    await page.keyboard.type('server2');
+    await page.keyboard.type('server2 times out');
     expect(await page.locator('#actions .action').count()).toBe(1);
   });
 
