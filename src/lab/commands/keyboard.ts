@@ -1,14 +1,21 @@
 import { signal } from '@preact/signals';
 import { selectedNode } from '../../traces/simulation/run.ts';
 import { lessonPlace, open } from '../state/lab.ts';
-import { drawStateGraph, isFigure, isPresented, maximizedPane, reveal } from '../state/layout.ts';
+import {
+  drawStateGraph,
+  isFigure,
+  isFilterWanted,
+  isPresented,
+  maximizedPane,
+  reveal,
+} from '../state/layout.ts';
 import { storeValue, storedValue, pageState } from '../state/page.ts';
 import { startChecking } from './check-model.ts';
 import { copyLink } from './export.ts';
 import { listedChoices, playStory, storyNow } from './lesson.ts';
 import { writeAddress } from './open.ts';
 import { canTimePass, passTime } from './pass-time.ts';
-import { play, playing } from './player.ts';
+import { play, playing, stopPlaying } from './player.ts';
 import { advance, goBack, isAtLastStep } from './presenter.ts';
 import { goTo, takeAction } from './steps.ts';
 
@@ -153,7 +160,7 @@ function doLetter({ key, shiftKey }: KeyboardEvent): boolean {
     case 'l':
       return done(() => void copyLink());
     case '/':
-      return done(() => document.getElementById('filter')?.focus());
+      return done(focusFilter);
     case '?':
       return done(() => {
         helpIsOpen.value = !helpIsOpen.value;
@@ -175,6 +182,16 @@ export function focusPane(id: string): void {
   heading?.focus();
   if (isRevealed && document.activeElement !== heading) requestAnimationFrame(() => focusPane(id));
   else heading?.scrollIntoView({ block: 'nearest' });
+}
+
+/** Lists the actions, and focuses their filter. There is no list while time passes. */
+function focusFilter(): void {
+  if (playing.value === 'time') stopPlaying();
+  isFilterWanted.value = true;
+  reveal('actions');
+  const focus = () => document.getElementById('filter')?.focus();
+  focus();
+  requestAnimationFrame(focus);
 }
 
 function isTyping(target: EventTarget | null): boolean {
