@@ -247,6 +247,14 @@ describe("The automaton of a user's chart", () => {
       ['b: go [not is#1 and is#2]'],
     ],
     [
+      'computed parameters in two transitions',
+      [
+        { guard: not({ type: 'is', params: () => 0 }), target: 'b' },
+        { guard: not({ type: 'is', params: () => 1 }), target: 'c' },
+      ],
+      ['b: go [not is#1]', 'c: go [is#1 and not is#2]'],
+    ],
+    [
       'two ways to one state',
       [{ guard: 'odd', target: 'choice' }, 'c'],
       ['b: go [odd and big]', 'c: go [not odd or not big]'],

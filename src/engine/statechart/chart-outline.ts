@@ -124,11 +124,12 @@ type ReadCode = typeof codeText;
 function outlineOf(chart: AnyStateMachine, read: ReadCode): ChartOutline {
   const meta = chart.root.meta as { faultline?: Readonly<Record<string, unknown>> } | undefined;
   const { mainPath, subprotocols } = meta?.faultline ?? {};
+  const guards = partsOf(chart).map(({ transition }) => transition?.guard);
   const listOf = (names: unknown) => [names].flat().map(String);
   return {
     id: `${chart.id as string | number}`,
     states: nodesOf(chart).map((node) => outlineState(node, read)),
-    arrows: partsOf(chart).flatMap((part) => outlineArrow(part, read)),
+    arrows: partsOf(chart).flatMap((part) => outlineArrow(part, read, guards)),
     ...(mainPath !== undefined && { mainPath: listOf(mainPath) }),
     ...(isRecord(subprotocols) && {
       subprotocols: Object.fromEntries(
@@ -199,10 +200,12 @@ function initialOf(node: AnyStateNode): string | null {
 function outlineArrow(
   { name, node, transition }: ChartPart,
   read: ReadCode,
+  guards: readonly unknown[],
 ): readonly OutlineArrow[] {
   if (transition === undefined) return [];
   const { guard, actions } = transition;
-  const guardAs = (reader: ReadCode) => (guard === undefined ? null : guardText(guard, reader));
+  const guardAs = (reader: ReadCode) =>
+    guard === undefined ? null : guardText(guard, reader, guards);
   const texts = {
     guard: guardAs(read),
     effects: actions.map((action) => effectText(action, read)),
@@ -488,16 +491,22 @@ export function isTimerEffect(effect: unknown): boolean {
   return isAfter(id) || isAfter(sendId);
 }
 
-/** Describes a guard briefly: by its name, by the guards that it combines, or by its code. */
-export function guardText(guard: unknown, read: ReadCode = () => undefined): string {
-  const computed = Map.groupBy(new Set(operandsIn(guard).filter(hasComputedParams)), namedText);
+/**
+ * Describes a guard briefly: by its name, by the guards that it combines, or by its code.
+ *
+ * @param beside - All guards that are shown together. A name that they combine with different
+ *   computed parameters gets a number for each.
+ */
+export function guardText(
+  guard: unknown,
+  read: ReadCode = () => undefined,
+  beside: readonly unknown[] = [guard],
+): string {
+  const combined = beside.filter((one) => typeof one === 'function').flatMap(operandsIn);
+  const computed = combined.filter(hasComputedParams);
   const textOf = (part: unknown): string => {
-    if (typeof part !== 'function') {
-      // One name with different parameters stands for different conditions.
-      const alike = computed.get(namedText(part)) ?? [];
-      const index = alike.length > 1 ? alike.indexOf(part) : -1;
-      return index < 0 ? namedText(part) : `${namedText(part)}#${index + 1}`;
-    }
+    if (hasComputedParams(part)) return numberedName(part, computed);
+    if (typeof part !== 'function') return namedText(part);
     const { guards, stateValue } = part as unknown as BuiltIn;
     if (stateValue !== undefined) return `in ${stateText(stateValue)}`;
     if (guards === undefined) return functionText(part, read);
@@ -515,7 +524,7 @@ export function guardText(guard: unknown, read: ReadCode = () => undefined): str
 const looserOperators = {
   and: /^(?!not ).*(?:\|\|| \?)/,
   or: /^(?!not ).* \?/,
-  not: /[|&<>]|==| \?/,
+  not: /[|&<>]| \?|[!=]=| (?:[-+*/%]|in|instanceof) |^in .*,/,
 } satisfies Record<Combinator, RegExp>;
 
 /** The guards inside `and`, `or` and `not`, at any depth. */
@@ -524,8 +533,18 @@ function operandsIn(guard: unknown): readonly unknown[] {
   return guards?.flatMap(operandsIn) ?? [guard];
 }
 
-function hasComputedParams(guard: unknown): boolean {
+interface ComputedGuard {
+  readonly type: string;
+  readonly params: unknown;
+}
+
+function hasComputedParams(guard: unknown): guard is ComputedGuard {
   return isRecord(guard) && typeof guard.params === 'function';
+}
+
+function numberedName({ type, params }: ComputedGuard, all: readonly ComputedGuard[]): string {
+  const alike = [...new Set(all.filter((one) => one.type === type).map((one) => one.params))];
+  return alike.length > 1 && alike.includes(params) ? `${type}#${alike.indexOf(params) + 1}` : type;
 }
 
 function isCombined(guard: unknown): boolean {

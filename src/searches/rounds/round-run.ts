@@ -36,8 +36,9 @@ interface Completed {
 
 /** How many paths to the alarms of a property are tried at a time. */
 const pathsMax = 20;
-/** Other properties wait this many expansions, a few seconds, for a search without unions. */
+/** Other properties wait this many expansions, a few seconds, for a round without unions. */
 const retryExpansionsMax = 1_000_000;
+const falseAlarm = 'it can neither rule out nor show a violation';
 
 /** Decides properties round by round, in slices. See `whyNoRounds` for the models that it can check. */
 export class RoundRun {
@@ -60,8 +61,8 @@ export class RoundRun {
   readonly #options: RoundOptions;
   readonly #earlier = { expansions: 0, moves: 0 };
   readonly #work: Pausable<void>;
-  /** The properties whose alarms may come from unions, each with the reason for giving it up. */
-  readonly #retried = new Map<string, string>();
+  /** The properties whose alarms may come from unions. */
+  readonly #retried = new Set<string>();
 
   constructor(model: Model, options: RoundOptions = {}) {
     this.#options = options;
@@ -136,12 +137,10 @@ export class RoundRun {
     return this.#options.hasUnions ?? this.claims.open.isDisjointFrom(this.#retried);
   }
 
-  /** Gives up the retried properties if the search without unions holds up the others. */
-  #endsRetry(search: RoundSearch): boolean {
-    const isCostly = !this.#hasUnions && search.expansionCount > retryExpansionsMax;
-    if (!isCostly || this.claims.open.isSubsetOf(this.#retried)) return false;
-    for (const [name, obstacle] of this.#retried) this.#giveUp(obstacle, [name]);
-    return this.#hasUnions;
+  /** Gives up the retried properties if a round without unions holds up the others. */
+  #limitRetry(expansionCount: number): void {
+    if (expansionCount > retryExpansionsMax && !this.claims.open.isSubsetOf(this.#retried))
+      this.#giveUp(falseAlarm, this.#retried);
   }
 
   *#attempt(search: RoundSearch, model: RoundModel): Pausable<void> {
@@ -149,9 +148,11 @@ export class RoundRun {
     do {
       // The first alarm may be false, so later ones are tried whenever the effort has doubled.
       let confirmAt = 0;
+      const expansionsBefore = search.expansionCount;
       for (const round = search.finishRound(); round.next().done !== true;) {
         yield;
-        if (this.#endsRetry(search)) return;
+        this.#limitRetry(search.expansionCount - expansionsBefore);
+        if (search.hasUnions !== this.#hasUnions) return;
         if (search.alarms.size === 0 || search.expansionCount < confirmAt) continue;
         if (!search.isOutdated) yield* this.#confirmAlarms(search, model);
         if (open.size === 0) return;
@@ -161,10 +162,8 @@ export class RoundRun {
       yield* this.#confirmAlarms(search, model);
       const max = search.current.moves.round;
       const round = Number.isFinite(max) ? ` in round ${max}` : '';
-      const obstacle = `it can neither rule out nor show a violation${round}`;
-      for (const name of search.alarms.keys())
-        if (search.hasUnions) this.#retried.set(name, obstacle);
-        else this.#giveUp(obstacle, [name]);
+      if (search.hasUnions) for (const name of search.alarms.keys()) this.#retried.add(name);
+      else this.#giveUp(`${falseAlarm}${round}`, search.alarms.keys());
       if (open.size === 0 || search.isOutdated || search.hasUnions !== this.#hasUnions) return;
       this.claims.askAgain();
       if (max > this.completed.max) this.completed = { max, count: search.rounds.length - 1 };

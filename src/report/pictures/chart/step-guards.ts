@@ -209,7 +209,7 @@ function guardFacts({ guards }: RoleStep, chart: ChartOutline): readonly Fact[] 
     const { isTrue, isLater } = tested;
     const transition = transitionOf(tested, chart);
     const written = guardName(transition, chart);
-    const negated = /^not ([\w$.]+)$/.exec(written)?.[1];
+    const negated = /^not ([\w$.#]+)$/.exec(written)?.[1];
     const own = {
       text: negated ?? written,
       isLater,
@@ -315,7 +315,7 @@ function disjunctionText(conjunctions: readonly (readonly Fact[])[], all: readon
 }
 
 function factText({ text, isTrue }: Fact, isAlone: boolean): string {
-  const isName = /^[\w$.]+(?:\([^()]*\))?$/.test(text);
+  const isName = /^[\w$.#]+(?:\([^()]*\))?$/.test(text);
   const isPhrase = /^[\w ]+$/.test(text) && !/\b(?:and|or|not)\b/.test(text);
   const isSimple = isName || (isTrue && (isPhrase || isAlone));
   return `${isTrue ? '' : 'not '}${isSimple ? text : `(${text})`}`;
