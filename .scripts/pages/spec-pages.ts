@@ -77,7 +77,7 @@ async function sectionText(name: string, protocol: Protocol, scope: Scope) {
 async function modelSection(id: string): Promise<string> {
   const path = `specs/${id}/model.ts`;
   const { stdout } = await warmFaultline(['check', path], { cwd: repositoryRoot });
-  const result = stdout.replace(/\s\([\d.]+\ss\)/, '');
+  const result = stdout.replace(/\s\((?:\d+\smin\s)?[\d.]+\ss\)/, '');
   const files = importsOf(`${id}/model.ts`).map((file) => posix.basename(file));
   const links = files.map((file) => `[\`${file}\`](${file})`).join(', ');
   return [

@@ -2,6 +2,7 @@ import type { Protocol } from '#faultline';
 import { describe, expect, it } from 'vitest';
 import { lamportClocks } from '../../../specs/lamport-clocks/spec.ts';
 import { raft } from '../../../specs/raft/spec.ts';
+import { redisLock } from '../../../specs/redis-lock/spec.ts';
 import { twoPhaseCommit } from '../../../specs/two-phase-commit/spec.ts';
 import { lessonsOf } from '../../../src/cli/lessons.ts';
 import { furtherMoves, withAllRepairs } from '../../../src/lab/session/further-moves.ts';
@@ -143,6 +144,10 @@ describe('the headline of a blocked run', () => {
     const early = opened(twoPhaseCommit, '', ['stimulus begin*', 'crash coordinator']);
     expect(headlineOf(early).tone).toBe('good');
     expect(after('crash coordinator', 'restart coordinator').tone).toBe('good');
+  });
+
+  it('stays green if a run without faults fails what the protocol never promises', () => {
+    expect(headlineOf(opened(redisLock, 't=0.1.0.0.0')).word).toBe('Safe so far');
   });
 
   it('is not green while a request waits behind a partition', () => {

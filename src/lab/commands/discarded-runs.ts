@@ -18,6 +18,9 @@ let last: { readonly shown: OpenProtocol; readonly place: LessonPlace | undefine
 /** The steps that the reader has chosen, as opposed to those that the lab has played. */
 let ownSteps = new WeakSet<Step>();
 
+/** The steps that have followed by chance, while time passed. */
+const chanceSteps = new WeakSet<Step>();
+
 /** Starts to watch the run. */
 export function offerDiscardedRuns(): void {
   effect(() => {
@@ -67,9 +70,24 @@ export function markOwnStep(step: Step): void {
   ownSteps.add(step);
 }
 
-/** Whether the reader has chosen any step on the way to this one, in the current stage. */
-export function hasOwnSteps({ path }: Step): boolean {
-  return path.some((step) => ownSteps.has(step));
+/** Notes that a step has followed by chance. */
+export function markChanceStep(step: Step): void {
+  chanceSteps.add(step);
+}
+
+/** Gives the steps of a run the marks of another run that it repeats. */
+export function copyMarks(original: Step, repeated: Step): void {
+  for (const [depth, step] of repeated.path.entries()) {
+    const before = original.path[depth];
+    for (const marked of [ownSteps, chanceSteps])
+      if (before && marked.has(before)) marked.add(step);
+  }
+}
+
+/** Whether the reader has chosen a step, or it has followed by chance after a chosen one. */
+export function isEarned(step: Step): boolean {
+  const isUnplanned = ownSteps.has(step) || chanceSteps.has(step);
+  return isUnplanned && step.path.some((one) => ownSteps.has(one));
 }
 
 /**

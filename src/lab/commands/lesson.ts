@@ -10,7 +10,7 @@ import {
   stepsOfStage,
   storyProgress,
 } from '../../traces/lessons/follow-lesson.ts';
-import { isRightAnswer, lessonGrader } from '../../traces/lessons/grade-lesson.ts';
+import { isExercise, isRightAnswer, lessonGrader } from '../../traces/lessons/grade-lesson.ts';
 import {
   compareLessons,
   storyParts,
@@ -38,14 +38,14 @@ import { currentPlace, lessonPlace, movesHere, open, type LessonPlace } from '..
 import { hidden, isGuided, isInView, isSimple, showOnly } from '../state/layout.ts';
 import { notices, sitePath, specs } from '../state/page.ts';
 import { doneLessons, recordWork, rememberLessons } from '../state/progress.ts';
-import { hasOwnSteps, releaseOwnSteps } from './discarded-runs.ts';
+import { isEarned, releaseOwnSteps } from './discarded-runs.ts';
 import { show, showPlay, writeAddress } from './open.ts';
 import { playing, playSteps, stopPlaying } from './player.ts';
 import { goTo, shownOrder } from './steps.ts';
 import { inOtherModel } from '../session/play.ts';
 import { unusedMessages } from '../../report/pictures/network/network-step.ts';
 import { fullLabelOf, isFault, type Action } from '../../engine/system/action.ts';
-import { begin, branchOf, select, selectedNode } from '../../traces/simulation/run.ts';
+import { begin, branchOf, select, selectedNode, tipOf } from '../../traces/simulation/run.ts';
 import { fitsAction, follow } from '../../traces/simulation/script.ts';
 import type { Step } from '../../traces/simulation/step.ts';
 import { memoizeLast } from '../../traces/simulation/memoize-last.ts';
@@ -65,14 +65,19 @@ export const stageNow = computed(() => lessonPlace.value?.lesson.stages[lessonPl
 export const isReached = computed(() => {
   const shown = open.value;
   const place = currentPlace.value;
-  const stage = place?.lesson.stages[place.stage];
-  if (shown === undefined || stage?.kind !== 'do') return false;
+  return (
+    shown !== undefined && place !== undefined && meetsGoal(place, selectedNode(shown.session))
+  );
+});
+
+function meetsGoal(place: LessonPlace, step: Step): boolean {
+  const stage = place.lesson.stages[place.stage];
   try {
-    return isGoalReached(stage, momentOf(selectedNode(shown.session)));
+    return stage?.kind === 'do' && isGoalReached(stage, momentOf(step));
   } catch {
     return false;
   }
-});
+}
 
 /** The progress of the story that a lesson is telling. */
 export interface StoryNow {
@@ -259,8 +264,11 @@ function recordAttempt(place: LessonPlace): void {
  * Records what the reader does, for homework. Once a stage has an answer or a solution, the reader
  * can explore it without changing the record.
  */
-export function record(place: LessonPlace, change: (work: StageWork) => Partial<StageWork>): void {
-  const protocol = open.peek()?.loaded.protocol;
+export function record(
+  place: LessonPlace,
+  change: (work: StageWork) => Partial<StageWork>,
+  protocol = open.peek()?.loaded.protocol,
+): void {
   recordWork(place.lesson.id, place.stage, (work) =>
     protocol && isSettled(protocol, place, work) ? work : { ...work, ...change(work) },
   );
@@ -286,6 +294,30 @@ export function recordSolution(place: LessonPlace, solution: Partial<StageWork>)
   record(place, ({ attempts }) => ({ ...solution, attempts: Math.max(1, attempts) }));
 }
 
+/** Records that a handout shows all answers and solutions of a lesson. */
+export function recordAllShown(protocol: Protocol, lesson: Lesson): void {
+  for (const [stage, one] of lesson.stages.entries())
+    if (isExercise(one)) record({ lesson, stage }, () => ({ isShown: true }), protocol);
+}
+
+/** The steps that have been tested against the goal of a task. */
+const testedSteps = new WeakSet<Step>();
+
+// A link or a counterexample reveals a solution even before the reader selects its last step.
+effect(() => {
+  const shown = open.value;
+  const place = currentPlace.value;
+  if (shown === undefined) return;
+  untracked(() => {
+    const newSteps = tipOf(shown.session).path.filter((step) => !testedSteps.has(step));
+    for (const step of newSteps) testedSteps.add(step);
+    if (!place || !isModelOfStage(shown.settings, { spec: shown.entry.name, ...place })) return;
+    const startDepth = stageStart(place.lesson, place.stage).steps.length;
+    const solving = newSteps.find((step) => step.depth > startDepth && meetsGoal(place, step));
+    if (solving !== undefined && !isEarned(solving)) recordShown(place);
+  });
+});
+
 // Records the steps that complete a task.
 effect(() => {
   const place = currentPlace.value;
@@ -293,8 +325,7 @@ effect(() => {
   untracked(() => {
     const shown = open.value;
     if (shown && isModelOfStage(shown.settings, { spec: shown.entry.name, ...place })) {
-      // The lab has played the whole run, for example as a counterexample or from a link.
-      if (!hasOwnSteps(selectedNode(shown.session))) recordShown(place);
+      if (!selectedNode(shown.session).path.some(isEarned)) recordShown(place);
       recordSolution(place, { steps: actionsHere.value.map(fullLabelOf) });
     }
   });

@@ -1,4 +1,4 @@
-import { computed, signal } from '@preact/signals';
+import { computed, effect, signal } from '@preact/signals';
 import type { Envelope } from '../../protocol/role.ts';
 import { isBlocked } from '../../report/pictures/network/network-picture.ts';
 import { channelText } from '../../report/step-words.ts';
@@ -8,6 +8,7 @@ import { Random } from '../../base/random.ts';
 import { PassingTime, type Countdowns } from '../session/passing-time.ts';
 import { open } from '../state/lab.ts';
 import { notices } from '../state/page.ts';
+import { markChanceStep } from './discarded-runs.ts';
 import { show } from './open.ts';
 import { isHarm, keepOn, playing, playMs, seed, speed, stopPlaying } from './player.ts';
 
@@ -105,7 +106,6 @@ export function passTime(): void {
     isNewStep = last !== undefined && here !== last;
     last = here;
     if (isNewStep || isTimeWaiting.value) return true;
-    forgetArrived(here);
     const choice = time.next(here);
     isFirst = false;
     lastCountdowns.value = time.countdowns();
@@ -119,6 +119,7 @@ export function passTime(): void {
       return true;
     }
     const session = take(shown.session, choice, taken);
+    markChanceStep(selectedNode(session));
     show(session);
     last = selectedNode(session);
     isNewStep = true;
@@ -128,9 +129,11 @@ export function passTime(): void {
   keepOn('time', next, () => (isNewStep ? playMs() : 0) + momentMs / speed.value);
 }
 
-/** Forgets the held messages that are no longer in flight. */
-function forgetArrived({ state }: Step): void {
+// Forgets the held messages that are no longer in flight, as in another run.
+effect(() => {
+  const session = open.value?.session;
   if (held.value.size === 0) return;
-  const kept = held.value.intersection(new Set(state.messages.map(channelText)));
+  const messages = session === undefined ? [] : selectedNode(session).state.messages;
+  const kept = held.value.intersection(new Set(messages.map(channelText)));
   if (kept.size < held.value.size) held.value = kept;
-}
+});

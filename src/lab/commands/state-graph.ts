@@ -182,7 +182,8 @@ export function selectGraphState(
     return;
   }
   const isBranch = there.nodes.length > session.nodes.length && session.selected !== session.tip;
-  markOwnStep(selectedNode(there));
+  // The lab has found any longer path.
+  if (selectedNode(there).before === selectedNode(session)) markOwnStep(selectedNode(there));
   show(there, 'place');
   if (isBranch) {
     tellUndoable(

@@ -9,7 +9,7 @@ import type { MainMove } from '../session/main-moves.ts';
 import { swapped } from '../session/swap.ts';
 import { furtherHere, movesHere, open, type OpenModel, type OpenProtocol } from '../state/lab.ts';
 import { announcement, notices, problemOf, tellUndoable } from '../state/page.ts';
-import { markOwnStep, offerReturn } from './discarded-runs.ts';
+import { copyMarks, markOwnStep, offerReturn } from './discarded-runs.ts';
 import { show, showPlay, type AddressKind } from './open.ts';
 import { releaseMessage } from './pass-time.ts';
 import { playing, stopPlaying } from './player.ts';
@@ -89,6 +89,10 @@ function repairAll(): void {
   const isBranch =
     play.session.nodes.length > session.nodes.length && session.selected !== session.tip;
   notices.value = [];
+  copyMarks(selectedNode(session), selectedNode(play.session));
+  selectedNode(play.session)
+    .path.slice(selectedNode(session).depth + 1)
+    .forEach(markOwnStep);
   if (play.model === shown.model) show(play.session, isBranch ? 'place' : 'step');
   else showPlay(play);
   const text = `${isBranch ? branchNotice : ''} ${notice}`.trim();
@@ -97,6 +101,7 @@ function repairAll(): void {
 
 /** Opens a larger model, and takes one of its enabled actions. */
 function takeIn({ play, choice }: { readonly play: Play; readonly choice: number }): void {
+  if (open.value) copyMarks(selectedNode(open.value.session), selectedNode(play.session));
   showPlay(play);
   takeAction(choice);
 }
@@ -195,6 +200,7 @@ export function changeModel(changes: Partial<Settings>, keepSteps = true): void 
   if (shown === undefined) return;
   try {
     const { play, left } = inOtherModel(shown, changes, keepSteps);
+    copyMarks(tipOf(shown.session), tipOf(play.session));
     showPlay(play, left);
   } catch (error) {
     notices.value = [problemOf(error)];

@@ -81,7 +81,12 @@ export function obligationsOf(
  * or a repair that the property doesn't assume. Undefined if there is none, or if too many states follow to tell.
  */
 export function blockedProperty(step: Step): string | undefined {
-  const isBlocked = (property: Property) => {
+  const { model, path } = step;
+  const hasFault = path.some(({ taken }) => taken !== undefined && isFault(taken.action));
+  const expected = model.protocol.expectationsFor(model.parameters, model);
+  const isBlocked = ([name, property]: readonly [string, Property]) => {
+    // The protocol doesn't promise such a property, so an ordinary run may fail it.
+    if (!hasFault && expected[name] === 'violated') return false;
     const last = obligationsOf(property, step.path, undefined)?.at(-1);
     if (last === undefined || last.to !== undefined) return false;
     if (!('holds' in property && 'fairness' in property)) return false;
@@ -91,7 +96,7 @@ export function blockedProperty(step: Step): string | undefined {
     return isOutOfReach(step, property.holds, mayFollow);
   };
   try {
-    return Object.entries(step.model.properties).find(([, one]) => isBlocked(one))?.[0];
+    return Object.entries(model.properties).find(isBlocked)?.[0];
   } catch {
     // An error of the spec in a later state is reported when the run gets there.
     return undefined;

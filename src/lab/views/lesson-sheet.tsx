@@ -1,7 +1,9 @@
 import { computed, signal } from '@preact/signals';
+import type { Protocol } from '../../protocol/protocol.ts';
 import { placeInCourse } from '../../traces/lessons/courses.ts';
 import { storyParts, type Lesson } from '../../traces/lessons/lesson.ts';
 import { pngOf, downloadFile } from '../commands/export.ts';
+import { recordAllShown } from '../commands/lesson.ts';
 import { sheetAnswer, sheetPicture, slidesOfLesson } from '../session/handouts.ts';
 import { lessonPlace, open } from '../state/lab.ts';
 import { isPrinted } from '../state/layout.ts';
@@ -45,9 +47,21 @@ function printAs(wanted: typeof handout.value): void {
   }, 100);
 }
 
+function printKey(): void {
+  const protocol = open.value?.loaded.protocol;
+  if (protocol && lessonPlace.value) recordAllShown(protocol, lessonPlace.value.lesson);
+  printAs('key');
+}
+
+/** The slides have the answers, so the homework records these as shown. */
+function revealSlides(protocol: Protocol, lesson: Lesson): readonly string[] {
+  recordAllShown(protocol, lesson);
+  return slidesOfLesson(protocol, lesson);
+}
+
 const prints = {
   Sheet: () => printAs('sheet'),
-  'Answer key': () => printAs('key'),
+  'Answer key': printKey,
   Slides: () => void exportSlides(printAs),
   'Slides as pictures': () => void exportSlides(saveSlides),
 };
@@ -173,7 +187,7 @@ async function loadDeck(): Promise<readonly string[]> {
   const course = placeInCourse(lesson.id)?.course;
   if (course === undefined) {
     await showProgress('Drawing the slides…');
-    return slidesOfLesson(shown.loaded.protocol, lesson);
+    return revealSlides(shown.loaded.protocol, lesson);
   }
   const slides = [slideOf({ heading: course.topic, headline: course.title, rest: course.about })];
   for (const [index, step] of course.steps.entries()) {
@@ -181,7 +195,7 @@ async function loadDeck(): Promise<readonly string[]> {
     const entry = specs.value.find(({ name }) => name === step.protocol);
     const loaded = entry && (await loadSpec(addressOf(entry.module), entry.protocol));
     const own = loaded?.lessons.find(({ id }) => id === step.lesson);
-    if (loaded && own) slides.push(...slidesOfLesson(loaded.protocol, own));
+    if (loaded && own) slides.push(...revealSlides(loaded.protocol, own));
   }
   return slides;
 }

@@ -127,18 +127,19 @@ function Beside({ shown }: { readonly shown: OpenProtocol }) {
 function PresenterControls({ depth, end }: { readonly depth: number; readonly end: number }) {
   const story = storyNow.value;
   const isStory = story !== undefined;
+  const hasRun = stageNow.value?.kind !== 'sets';
   return (
     <p class="buttons">
-      <PlayButton />
+      {hasRun && <PlayButton />}
       <button type="button" disabled={!canGoBack.value} onClick={goBack}>
         Back
       </button>
       <button type="button" disabled={!canAdvance.value} onClick={advance}>
         Next
       </button>
-      {!isStory && !isFigure && <SpeedChooser />}
+      {hasRun && !isStory && !isFigure && <SpeedChooser />}
       <span class="place">
-        {isStory ? `${story.told + 1} of ${story.parts + 1}` : `step ${depth} of ${end}`}
+        {isStory ? `${story.told + 1} of ${story.parts + 1}` : hasRun && `step ${depth} of ${end}`}
       </span>
       {isFigure ? (
         <a href={address.value.replace(/[?&]v=stage/, '')} target="_top">
