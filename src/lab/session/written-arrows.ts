@@ -1,6 +1,6 @@
-import type { AnyStateMachine } from 'xstate';
 import { partsOf } from '../../engine/statechart/parts.ts';
 import type { Model } from '../../protocol/model.ts';
+import type { Role } from '../../protocol/role.ts';
 
 /**
  * Maps each transition that runs in a role to the same transition in the source code, by their
@@ -32,7 +32,7 @@ export function writtenArrows(
 }
 
 /** The transitions of a chart, each with a list of everything that decides what it does. */
-function arrowsOf(chart: AnyStateMachine) {
+function arrowsOf(chart: Role['chart']) {
   const { guards, actions } = chart.implementations;
   return partsOf(chart).flatMap(({ name, transition }) => {
     if (transition === undefined) return [];
