@@ -161,7 +161,7 @@ function isOnTrial(search: ScheduledSearch): boolean {
 /**
  * The progress of zones can't be compared with that of other provers, so they get a long trial, and
  * then run in the background. With several properties, the check waits for that work for each one, as
- * separate checks would.
+ * separate checks would, unless ticks have already decided them.
  */
 function shareOfZones(search: ScheduledSearch): WorkShare | undefined {
   const { variant, work, status, id } = search;
@@ -172,7 +172,8 @@ function shareOfZones(search: ScheduledSearch): WorkShare | undefined {
   const isPromising = status.isPromising === true && (canProve || !check.hasAllStates);
   if (work < (isPromising ? workLimits.promising : usual)) return shares.trial;
   const openCount = variant.open.filter((name) => decides!(check.model.properties[name]!)).length;
-  if (canProve && work < openCount * usual && !check.isFinal) return shares.full;
+  const isNeeded = canProve && !check.isFinal && !check.hasAllStates;
+  if (isNeeded && work < openCount * usual) return shares.full;
   return shares.background;
 }
 
